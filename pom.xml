@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
-         child.project.url.inherit.append.path="false">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" child.project.url.inherit.append.path="false"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.actd</groupId>
   <artifactId>actd-parent</artifactId>
@@ -10,12 +10,18 @@
   <description>An etcd v3-compatible, strongly consistent key-value store built from Apache Pekko actors</description>
   <!-- Maven Central requires these. example.org stands for the public repository, whose address the release workflow fills in. -->
   <url>https://example.org/actd</url>
-  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
-    <url>https://example.org/actd</url>
-    <connection>scm:git:https://example.org/actd.git</connection>
-  </scm>
-  <developers><developer><name>The actd maintainers</name><url>https://example.org/actd</url></developer></developers>
-  <licenses><license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0.txt</url></license></licenses>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
+  <developers>
+    <developer>
+      <name>The actd maintainers</name>
+      <url>https://example.org/actd</url>
+    </developer>
+  </developers>
 
   <modules>
     <module>protocol</module>
@@ -40,23 +46,30 @@
     <module>testing/bench</module>
     <module>multi-jvm-tests</module>
   </modules>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:https://example.org/actd.git</connection>
+    <url>https://example.org/actd</url>
+  </scm>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
-    <client.java.release>17</client.java.release> <!-- for the libraries that applications use -->
+    <client.java.release>17</client.java.release>
+    <!-- for the libraries that applications use -->
     <jdk.toolchain.version>[21,)</jdk.toolchain.version>
 
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.0</pekko.version>
-    <pekko.http.version>1.3.0</pekko.http.version> <!-- all modules need one version, also pekko-http-spray-json -->
+    <pekko.http.version>1.3.0</pekko.http.version>
+    <!-- all modules need one version, also pekko-http-spray-json -->
     <pekko.grpc.version>1.1.1</pekko.grpc.version>
     <pekko.management.version>1.1.1</pekko.management.version>
     <pekko.projection.version>1.0.0</pekko.projection.version>
     <pekko.grpc.plugin.version>1.1.0</pekko.grpc.plugin.version>
-    <protobuf.version>3.25.9</protobuf.version> <!-- pekko-grpc and grpc-java are built for 3 -->
+    <protobuf.version>3.25.9</protobuf.version>
+    <!-- pekko-grpc and grpc-java are built for 3 -->
     <leveldbjni.version>1.8</leveldbjni.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <gson.version>2.15.0</gson.version>
@@ -75,7 +88,8 @@
     <jackson.version>2.23.1</jackson.version>
     <jjwt.version>0.13.0</jjwt.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.5</junit.version> <!-- actd-junit5 is for JUnit 5 -->
+    <junit.version>5.14.5</junit.version>
+    <!-- actd-junit5 is for JUnit 5 -->
     <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -87,7 +101,8 @@
 
     <errorprone.version>2.45.0</errorprone.version>
     <nullaway.version>0.12.12</nullaway.version>
-    <surefire.version>3.5.4</surefire.version> <!-- later ones ask for Maven 3.9 -->
+    <surefire.version>3.5.4</surefire.version>
+    <!-- later ones ask for Maven 3.9 -->
     <!-- true in the modules that are not published. -->
     <maven.deploy.skip>false</maven.deploy.skip>
     <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
@@ -120,115 +135,426 @@
 
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-raft</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-protocol</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-state-machine</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-state-machine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-requests</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-grpc-api</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-grpc-api</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-extensions</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-extensions</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><version>${project.version}</version></dependency>
-
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-slf4j_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
       <dependency>
-        <groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-persistence</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-persistence</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-state-machine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-state-machine</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-actors</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-actors</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-requests</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-grpc-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-grpc-api</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-extensions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-extensions</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-junit5</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-stream_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-stream-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
         <exclusions>
           <!-- Native code for durable distributed data, which nothing here uses. -->
-          <exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion>
+          <exclusion>
+            <groupId>org.lmdbjava</groupId>
+            <artifactId>lmdbjava</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
       <!-- Pekko Management asks for older ones of these. -->
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-coordination_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-pki_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-remote_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
       <dependency>
-        <groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-sharding_${scala.binary.version}</artifactId><version>${pekko.version}</version>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-pki_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-remote_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster-sharding_${scala.binary.version}</artifactId>
+        <version>${pekko.version}</version>
         <exclusions>
-          <exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion>
+          <exclusion>
+            <groupId>org.lmdbjava</groupId>
+            <artifactId>lmdbjava</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http-spray-json_${scala.binary.version}</artifactId><version>${pekko.http.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management_${scala.binary.version}</artifactId><version>${pekko.management.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId><version>${pekko.management.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala.binary.version}</artifactId><version>${pekko.http.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http-core_${scala.binary.version}</artifactId><version>${pekko.http.version}</version></dependency>
       <dependency>
-        <groupId>org.apache.pekko</groupId><artifactId>pekko-grpc-runtime_${scala.binary.version}</artifactId><version>${pekko.grpc.version}</version>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-http-spray-json_${scala.binary.version}</artifactId>
+        <version>${pekko.http.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-management_${scala.binary.version}</artifactId>
+        <version>${pekko.management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId>
+        <version>${pekko.management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-http_${scala.binary.version}</artifactId>
+        <version>${pekko.http.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-http-core_${scala.binary.version}</artifactId>
+        <version>${pekko.http.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-grpc-runtime_${scala.binary.version}</artifactId>
+        <version>${pekko.grpc.version}</version>
         <exclusions>
           <!-- These stop at older versions, and mixed Pekko versions stop the ActorSystem; only the gRPC client and gRPC-Web use them. -->
-          <exclusion><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery_${scala.binary.version}</artifactId></exclusion>
-          <exclusion><groupId>org.apache.pekko</groupId><artifactId>pekko-http-cors_${scala.binary.version}</artifactId></exclusion>
+          <exclusion>
+            <groupId>org.apache.pekko</groupId>
+            <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.pekko</groupId>
+            <artifactId>pekko-http-cors_${scala.binary.version}</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
-      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
-      <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni</artifactId><version>${leveldbjni.version}</version></dependency>
-      <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
-      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
-      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency>
-        <groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni-linux64</artifactId><version>${leveldbjni.version}</version>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
       </dependency>
-      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
-      <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
-      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
-      <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
-      <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>${slf4j.version}</version></dependency>
-      <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>
-      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
-      <dependency><groupId>io.jsonwebtoken</groupId><artifactId>jjwt-api</artifactId><version>${jjwt.version}</version></dependency>
-      <dependency><groupId>io.jsonwebtoken</groupId><artifactId>jjwt-impl</artifactId><version>${jjwt.version}</version></dependency>
-      <dependency><groupId>io.jsonwebtoken</groupId><artifactId>jjwt-jackson</artifactId><version>${jjwt.version}</version></dependency>
       <dependency>
-        <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId><version>${opentelemetry.version}</version>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java-util</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.fusesource.leveldbjni</groupId>
+        <artifactId>leveldbjni</artifactId>
+        <version>${leveldbjni.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.fusesource.leveldbjni</groupId>
+        <artifactId>leveldbjni-linux64</artifactId>
+        <version>${leveldbjni.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>ch.qos.logback</groupId>
+        <artifactId>logback-classic</artifactId>
+        <version>${logback.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-api</artifactId>
+        <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-nop</artifactId>
+        <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>jul-to-slf4j</artifactId>
+        <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jsonwebtoken</groupId>
+        <artifactId>jjwt-api</artifactId>
+        <version>${jjwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jsonwebtoken</groupId>
+        <artifactId>jjwt-impl</artifactId>
+        <version>${jjwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.jsonwebtoken</groupId>
+        <artifactId>jjwt-jackson</artifactId>
+        <version>${jjwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-exporter-otlp</artifactId>
+        <version>${opentelemetry.version}</version>
         <!-- It sends through the gRPC that is there anyway. -->
-        <exclusions><exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-okhttp</artifactId></exclusion></exclusions>
+        <exclusions>
+          <exclusion>
+            <groupId>io.opentelemetry</groupId>
+            <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
-      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-grpc-managed-channel</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency>
-        <groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-exporter-sender-grpc-managed-channel</artifactId>
+        <version>${opentelemetry.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-core</artifactId>
+        <version>${prometheus.version}</version>
         <exclusions>
           <!-- Only exemplars use these. -->
-          <exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-tracer-otel</artifactId></exclusion>
-          <exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-tracer-otel-agent</artifactId></exclusion>
+          <exclusion>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-tracer-otel</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-tracer-otel-agent</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-formats</artifactId><version>${prometheus.version}</version></dependency>
-      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
-      <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>${dnsjava.version}</version></dependency>
-      <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
-      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><version>${grpc.java.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>${grpc.java.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId><version>${grpc.java.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>${grpc.java.version}</version></dependency>
-      <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version></dependency>
-      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.java.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-formats</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jspecify</groupId>
+        <artifactId>jspecify</artifactId>
+        <version>${jspecify.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-api</artifactId>
+        <version>${grpc.java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-netty-shaded</artifactId>
+        <version>${grpc.java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-protobuf</artifactId>
+        <version>${grpc.java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-stub</artifactId>
+        <version>${grpc.java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.etcd</groupId>
+        <artifactId>jetcd-core</artifactId>
+        <version>${jetcd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.tngtech.archunit</groupId>
+        <artifactId>archunit-junit5</artifactId>
+        <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.java.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.junit</groupId>
+        <artifactId>junit-bom</artifactId>
+        <version>${junit.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
   <dependencies>
-    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -236,55 +562,94 @@
       <plugins>
         <plugin>
           <!-- mvn -N versions:display-property-updates lists newer dependencies. -->
-          <groupId>org.codehaus.mojo</groupId><artifactId>versions-maven-plugin</artifactId><version>2.18.0</version>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>versions-maven-plugin</artifactId>
+          <version>2.18.0</version>
           <configuration>
             <ruleSet>
               <ignoreVersions>
-                <ignoreVersion><type>regex</type><version>(?i).*[-.](alpha|beta|m|rc)-?\d*.*</version></ignoreVersion>
+                <ignoreVersion>
+                  <type>regex</type>
+                  <version>(?i).*[-.](alpha|beta|m|rc)-?\d*.*</version>
+                </ignoreVersion>
               </ignoreVersions>
             </ruleSet>
           </configuration>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-clean-plugin</artifactId>
+          <version>3.5.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-resources-plugin</artifactId>
+          <version>3.3.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-jar-plugin</artifactId>
+          <version>3.4.2</version>
           <executions>
             <!-- A module binds this execution to a phase if the tests of other modules use its fixtures. -->
             <execution>
-              <id>fixtures</id><phase>none</phase><goals><goal>test-jar</goal></goals>
+              <id>fixtures</id>
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+              <phase>none</phase>
               <configuration>
-                <skip>false</skip> <!-- Maven resolves it even with -Dmaven.test.skip -->
-                <includes><include>io/**/*.class</include><include>META-INF/services/**</include></includes>
-                <excludes><exclude>**/*Test.class</exclude><exclude>**/*Test$*.class</exclude></excludes>
+                <skip>false</skip>
+                <!-- Maven resolves it even with -Dmaven.test.skip -->
+                <includes>
+                  <include>io/**/*.class</include>
+                  <include>META-INF/services/**</include>
+                </includes>
+                <excludes>
+                  <exclude>**/*Test.class</exclude>
+                  <exclude>**/*Test$*.class</exclude>
+                </excludes>
               </configuration>
             </execution>
           </executions>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>3.1.4</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.8.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
           <executions>
             <!-- A module binds this execution to a phase if a launcher in bin/ runs the jars in its directory ${dist}. -->
             <execution>
-              <id>launcher-files</id><phase>none</phase><goals><goal>run</goal></goals>
+              <id>launcher-files</id>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <phase>none</phase>
               <configuration>
                 <target>
                   <!-- All of lib/ is on the class path, where the jars of an earlier version would come first. -->
                   <delete>
-                    <fileset dir="${dist}/lib" includes="actd-*.jar" excludes="*-${project.version}.jar"/>
+                    <fileset dir="${dist}/lib" excludes="*-${project.version}.jar" includes="actd-*.jar"/>
                   </delete>
                   <!-- The launchers rebuild if this file differs from the output of print_sources in build.sh. -->
-                  <property name="root" location=".."/>
+                  <property location=".." name="root"/>
                   <sort id="sources">
-                    <fileset dir="${root}" defaultexcludes="false" includes="pom.xml */pom.xml */src/main/"
-                             excludes="deploy/ multi-jvm-tests/ */src/main/scripts/ **/.DS_Store"/>
+                    <fileset defaultexcludes="false" dir="${root}" excludes="deploy/ multi-jvm-tests/ */src/main/scripts/ **/.DS_Store" includes="pom.xml */pom.xml */src/main/"/>
                   </sort>
-                  <pathconvert property="names" refid="sources" pathsep=" ">
+                  <pathconvert pathsep=" " property="names" refid="sources">
                     <map from="${root}/" to=""/>
                   </pathconvert>
-                  <concat destfile="${dist}/sources" binary="true">
+                  <concat binary="true" destfile="${dist}/sources">
                     <string value="${names} "/>
                     <resources refid="sources"/>
                   </concat>
@@ -293,44 +658,144 @@
             </execution>
           </executions>
         </plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.11.3</version>
-          <configuration><quiet>true</quiet></configuration>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.5.1</version>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version></plugin>
-        <plugin><groupId>org.apache.pekko</groupId><artifactId>pekko-grpc-maven-plugin</artifactId><version>${pekko.grpc.plugin.version}</version></plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>${surefire.version}</version>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.11.3</version>
+          <configuration>
+            <quiet>true</quiet>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
+        </plugin>
+        <plugin>
+          <groupId>io.github.ascopes</groupId>
+          <artifactId>protobuf-maven-plugin</artifactId>
+          <version>3.10.3</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-grpc-maven-plugin</artifactId>
+          <version>${pekko.grpc.plugin.version}</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${surefire.version}</version>
           <configuration>
             <argLine>${test.args}</argLine>
-            <environmentVariables><ACTD_NO_REBUILD>1</ACTD_NO_REBUILD></environmentVariables>
+            <environmentVariables>
+              <ACTD_NO_REBUILD>1</ACTD_NO_REBUILD>
+            </environmentVariables>
             <reuseForks>${test.reuse.jvms}</reuseForks>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <useManifestOnlyJar>false</useManifestOnlyJar>
           </configuration>
         </plugin>
         <plugin>
-          <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.0.0</version>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.0.0</version>
           <configuration>
             <java>
-              <includes><include>src/*/java/**/*.java</include></includes>
-              <palantirJavaFormat><version>2.81.0</version><formatJavadoc>false</formatJavadoc></palantirJavaFormat>
+              <includes>
+                <include>src/*/java/**/*.java</include>
+              </includes>
+              <palantirJavaFormat>
+                <version>2.81.0</version>
+                <formatJavadoc>true</formatJavadoc>
+              </palantirJavaFormat>
               <removeUnusedImports/>
             </java>
+            <pom>
+              <sortPom>
+                <expandEmptyElements>false</expandEmptyElements>
+                <indentAttribute>schemaLocation</indentAttribute>
+                <quiet>true</quiet>
+              </sortPom>
+            </pom>
           </configuration>
+        </plugin>
+        <!-- It checks what the formatter leaves open. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-checkstyle-plugin</artifactId>
+          <version>3.6.0</version>
+          <configuration>
+            <sourceDirectories>
+              <directory>src/main/java</directory>
+              <directory>src/test/java</directory>
+            </sourceDirectories>
+            <includeResources>false</includeResources>
+            <includeTestResources>false</includeTestResources>
+            <checkstyleRules>
+              <module name="Checker">
+                <module name="LineLength">
+                  <property name="max" value="120"/>
+                  <!-- The formatter does not split string literals. -->
+                  <property name="ignorePattern" value="^[^*]*\x22"/>
+                </module>
+                <module name="TreeWalker">
+                  <module name="NeedBraces">
+                    <property name="allowSingleLineStatement" value="true"/>
+                  </module>
+                  <!-- NeedBraces takes a branch in the middle of a chain for several lines. -->
+                  <module name="SuppressionXpathSingleFilter">
+                    <property name="query" value="//LITERAL_ELSE/LITERAL_IF[LITERAL_ELSE]"/>
+                  </module>
+                </module>
+                <!-- A line of a text block cannot be wrapped. -->
+                <module name="SuppressWithPlainTextCommentFilter">
+                  <property name="offCommentFormat" value="\x22{3}$"/>
+                  <property name="onCommentFormat" value="\x22{3}[;,.)]"/>
+                  <property name="checkFormat" value="LineLength"/>
+                </module>
+              </module>
+            </checkstyleRules>
+          </configuration>
+          <dependencies>
+            <dependency>
+              <groupId>com.puppycrawl.tools</groupId>
+              <artifactId>checkstyle</artifactId>
+              <version>12.3.1</version>
+            </dependency>
+          </dependencies>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.2.0</version>
-        <executions><execution><goals><goal>select-jdk-toolchain</goal></goals><configuration><version>${jdk.toolchain.version}</version></configuration></execution></executions>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-toolchains-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>select-jdk-toolchain</goal>
+            </goals>
+            <configuration>
+              <version>${jdk.toolchain.version}</version>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.14.1</version>
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -341,22 +806,40 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>${surefire.version}</version>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>${surefire.version}</version>
         <configuration>
           <argLine>${test.args}</argLine>
-          <environmentVariables><ACTD_NO_REBUILD>1</ACTD_NO_REBUILD></environmentVariables>
+          <environmentVariables>
+            <ACTD_NO_REBUILD>1</ACTD_NO_REBUILD>
+          </environmentVariables>
           <excludedGroups>${excluded.tags}</excludedGroups>
-          <systemPropertyVariables><excluded.tags>${excluded.tags}</excluded.tags></systemPropertyVariables>
+          <systemPropertyVariables>
+            <excluded.tags>${excluded.tags}</excluded.tags>
+          </systemPropertyVariables>
           <!-- Many tests wait for elections and timers: classes run in several JVMs beside each other. -->
           <forkCount>${test.jvms}</forkCount>
           <reuseForks>${test.reuse.jvms}</reuseForks>
         </configuration>
       </plugin>
-      <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+      </plugin>
       <!-- After the phases that bin/actd and ./check run, and before the artifacts are signed and installed. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId>
-        <executions><execution><id>sources</id><phase>post-integration-test</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <phase>post-integration-test</phase>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -365,7 +848,9 @@
     <!-- mvn -Prelease -DskipTests clean deploy writes a release to deploy/target/release. It installs and uploads nothing. -->
     <profile>
       <id>release</id>
-      <modules><module>deploy</module></modules>
+      <modules>
+        <module>deploy</module>
+      </modules>
       <properties>
         <maven.install.skip>true</maven.install.skip>
         <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
@@ -373,21 +858,38 @@
       </properties>
       <build>
         <resources>
-          <resource><directory>src/main/resources</directory></resource>
           <resource>
-            <directory>${maven.multiModuleProjectDirectory}</directory>
-            <includes><include>LICENSE</include><include>NOTICE</include></includes>
+            <directory>src/main/resources</directory>
+          </resource>
+          <resource>
             <targetPath>META-INF</targetPath>
+            <directory>${maven.multiModuleProjectDirectory}</directory>
+            <includes>
+              <include>LICENSE</include>
+              <include>NOTICE</include>
+            </includes>
           </resource>
         </resources>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version>
-            <configuration><altDeploymentRepository>staging::file://${staging.directory}</altDeploymentRepository></configuration>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
+            <configuration>
+              <altDeploymentRepository>staging::file://${staging.directory}</altDeploymentRepository>
+            </configuration>
           </plugin>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId>
-            <executions><execution><id>javadoc</id><goals><goal>jar</goal></goals></execution></executions>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
@@ -398,9 +900,21 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-gpg-plugin</artifactId><version>3.2.8</version>
-            <configuration><signer>bc</signer><skip>${maven.deploy.skip}</skip></configuration>
-            <executions><execution><id>sign</id><goals><goal>sign</goal></goals></execution></executions>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <configuration>
+              <signer>bc</signer>
+              <skip>${maven.deploy.skip}</skip>
+            </configuration>
+            <executions>
+              <execution>
+                <id>sign</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
@@ -409,17 +923,28 @@
          console launcher with the settings that this profile writes as the last step of each module, one per line. -->
     <profile>
       <id>check</id>
-      <properties><skipTests>true</skipTests></properties>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
       <dependencies>
-        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><scope>test</scope></dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-console</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
       <build>
         <plugins>
           <plugin>
-            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
             <executions>
               <execution>
-                <id>test-settings</id><phase>pre-integration-test</phase><goals><goal>exec</goal></goals>
+                <id>test-settings</id>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <phase>pre-integration-test</phase>
                 <configuration>
                   <executable>sh</executable>
                   <workingDirectory>${project.build.directory}</workingDirectory>
@@ -459,7 +984,8 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <fork>${javac.fork}</fork>
               <compilerArgs combine.children="append">
@@ -483,8 +1009,16 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
               <annotationProcessorPaths>
-                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
               </annotationProcessorPaths>
             </configuration>
             <executions>

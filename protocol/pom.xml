@@ -1,7 +1,12 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.4.0</version></parent>
+  <parent>
+    <groupId>io.actd</groupId>
+    <artifactId>actd-parent</artifactId>
+    <version>0.4.0</version>
+  </parent>
   <artifactId>actd-protocol</artifactId>
   <name>actd protocol</name>
   <description>The contracts in protobuf: the client API of etcd, the replicated command, on-disk messages</description>
@@ -11,61 +16,117 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-grpc-runtime_${scala.binary.version}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala.binary.version}</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala.binary.version}</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency> <!-- PEM files -->
-    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency> <!-- service instances; the client has no Jackson -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-grpc-runtime_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-stream_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-http_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-protobuf</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <!-- PEM files -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <!-- service instances; the client has no Jackson -->
   </dependencies>
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.pekko</groupId><artifactId>pekko-grpc-maven-plugin</artifactId>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-grpc-maven-plugin</artifactId>
         <configuration>
           <language>Java</language>
           <generateClient>false</generateClient>
           <generateServer>true</generateServer>
-          <protoPaths><protoPath>src/main/proto</protoPath></protoPaths>
+          <protoPaths>
+            <protoPath>src/main/proto</protoPath>
+          </protoPaths>
         </configuration>
-        <executions><execution><goals><goal>generate</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <!-- grpc-java's stubs (KVGrpc and so on), for clients that have no ActorSystem. -->
-        <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <protocVersion>${protobuf.version}</protocVersion>
-          <sourceDirectories><sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory></sourceDirectories>
+          <sourceDirectories>
+            <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
+          </sourceDirectories>
           <javaEnabled>false</javaEnabled>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
-              <groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${grpc.java.version}</version>
+              <groupId>io.grpc</groupId>
+              <artifactId>protoc-gen-grpc-java</artifactId>
+              <version>${grpc.java.version}</version>
             </binaryMavenPlugin>
           </binaryMavenPlugins>
         </configuration>
-        <executions><execution><goals><goal>generate</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <!-- The generators rewrite every file. An unchanged file gets its earlier time back, so that it is not compiled again. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
             <id>keep-timestamps</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
             <phase>process-sources</phase>
-            <goals><goal>run</goal></goals>
             <configuration>
               <target>
-                <property name="generated" location="${project.build.directory}/generated-sources"/>
-                <property name="previous" location="${project.build.directory}/previous-sources"/>
-                <copy todir="${previous}" overwrite="true">
-                  <fileset dir="${generated}" includes="**/*.java"><different targetdir="${previous}"/></fileset>
+                <property location="${project.build.directory}/generated-sources" name="generated"/>
+                <property location="${project.build.directory}/previous-sources" name="previous"/>
+                <copy overwrite="true" todir="${previous}">
+                  <fileset dir="${generated}" includes="**/*.java">
+                    <different targetdir="${previous}"/>
+                  </fileset>
                 </copy>
                 <touch>
-                  <fileset dir="${previous}" includes="**/*.java"><present targetdir="${generated}"/></fileset>
+                  <fileset dir="${previous}" includes="**/*.java">
+                    <present targetdir="${generated}"/>
+                  </fileset>
                   <globmapper from="*" to="${generated}/*"/>
                 </touch>
               </target>
@@ -74,10 +135,13 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Nearly all of this module is generated. -->
-          <compilerArgs combine.self="override"><arg>-Xlint:none</arg></compilerArgs>
+          <compilerArgs combine.self="override">
+            <arg>-Xlint:none</arg>
+          </compilerArgs>
         </configuration>
       </plugin>
     </plugins>

@@ -1,7 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.4.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <parent>
+    <groupId>io.actd</groupId>
+    <artifactId>actd-parent</artifactId>
+    <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
   <artifactId>actd-bom</artifactId>
   <packaging>pom</packaging>
   <name>actd BOM</name>
@@ -9,11 +15,31 @@
 
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-pekko</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-pekko-persistence</artifactId><version>${project.version}</version></dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-junit5</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-pekko</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-pekko-persistence</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -21,15 +47,22 @@
     <plugins>
       <plugin>
         <!-- The published POM has no parent, which would impose its versions of Pekko, Netty and other libraries on an application. -->
-        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.7.0</version>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.0</version>
         <executions>
           <execution>
             <id>flatten</id>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
             <phase>process-resources</phase>
-            <goals><goal>flatten</goal></goals>
             <configuration>
               <flattenMode>bom</flattenMode>
-              <pomElements><dependencies>remove</dependencies><properties>remove</properties></pomElements>
+              <pomElements>
+                <dependencies>remove</dependencies>
+                <properties>remove</properties>
+              </pomElements>
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>

@@ -1,7 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.4.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <parent>
+    <groupId>io.actd</groupId>
+    <artifactId>actd-parent</artifactId>
+    <version>0.4.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
   <artifactId>actd-junit5</artifactId>
   <name>actd junit5</name>
   <description>A real store inside the JVM of a test, with a class loader of its own</description>
@@ -13,43 +19,72 @@
     <test.reuse.jvms>false</test.reuse.jvms>
   </properties>
   <dependencies>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId></dependency>
     <dependency>
-      <groupId>io.actd</groupId><artifactId>actd-testkit</artifactId>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      <groupId>io.actd</groupId>
+      <artifactId>actd-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.actd</groupId>
+      <artifactId>actd-testkit</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- This jar contains the jars of the server, which must not be on the class path of users. -->
-    <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
+    <dependency>
+      <groupId>io.actd</groupId>
+      <artifactId>actd-node</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
         <!-- Copies the jars of the server into this jar. ConsumerIT checks that a user downloads at most 110 MB. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
             <id>server</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
             <phase>prepare-package</phase>
-            <goals><goal>run</goal></goals>
             <configuration>
               <target>
-                <property name="lib" location="../../node/target/actd/lib"/>
-                <property name="bundle" location="${project.build.outputDirectory}/META-INF/actd-server"/>
+                <property location="../../node/target/actd/lib" name="lib"/>
+                <property location="${project.build.outputDirectory}/META-INF/actd-server" name="bundle"/>
                 <delete dir="${bundle}"/>
                 <!-- The fixed flags of these members enable neither TLS nor a feature that calls other gRPC servers. -->
                 <copy todir="${bundle}">
-                  <fileset dir="${lib}" includes="*.jar" excludes="*-boringssl-static-* grpc-netty-shaded-* rocksdbjni-*"/>
+                  <fileset dir="${lib}" excludes="*-boringssl-static-* grpc-netty-shaded-* rocksdbjni-*" includes="*.jar"/>
                 </copy>
                 <!-- Linux with glibc on x86-64 uses LevelDB. On the remaining platforms, the user adds the complete jar. -->
                 <zip destfile="${bundle}/rocksdbjni-${rocksdb.version}.jar" modificationtime="01/01/2000 12:00 PM">
-                  <zipfileset src="${lib}/rocksdbjni-${rocksdb.version}.jar"
-                              includes="org/ *-linux-aarch64.so *-osx-arm64.jnilib *-win64.dll"/>
+                  <zipfileset includes="org/ *-linux-aarch64.so *-osx-arm64.jnilib *-win64.dll" src="${lib}/rocksdbjni-${rocksdb.version}.jar"/>
                 </zip>
-                <pathconvert property="index" pathsep="${line.separator}">
-                  <sort><fileset dir="${bundle}"/></sort>
+                <pathconvert pathsep="${line.separator}" property="index">
+                  <sort>
+                    <fileset dir="${bundle}"/>
+                  </sort>
                   <flattenmapper/>
                 </pathconvert>
                 <echo file="${bundle}/index" message="${index}"/>
@@ -59,13 +94,26 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
         <!-- The inner jars are compressed already. Compressing them again would slow down each start. -->
-        <configuration><archive><compress>false</compress></archive></configuration>
+        <configuration>
+          <archive>
+            <compress>false</compress>
+          </archive>
+        </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

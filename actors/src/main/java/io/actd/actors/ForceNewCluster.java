@@ -22,9 +22,10 @@ import org.slf4j.LoggerFactory;
  * Turns a member into a single-member cluster after its peers were lost (spec OP-52). New committed conf changes remove
  * all other members and make this member a voter. Data and IDs are kept.
  *
- * <p>The saved commit index may be behind the writes that were acknowledged, so the entries after it are committed too, as a new
- * leader would do. The exception is an uncommitted conf change, which might remove this member. It is discarded with the entries
- * after it. This member has acknowledged none of those, because it applies a conf change only after saving its commit (ADR 24).
+ * <p>The saved commit index may be behind the writes that were acknowledged, so the entries after it are committed too,
+ * as a new leader would do. The exception is an uncommitted conf change, which might remove this member. It is
+ * discarded with the entries after it. This member has acknowledged none of those, because it applies a conf change
+ * only after saving its commit (ADR 24).
  *
  * @param snapshot the last entry in the store, if the log ends before it, as in a copy that was taken during writes
  * @param changes entries to append directly after those that are kept

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Transfers the leadership away from a member that is unfit or about to stop (spec OP-62), and then stops itself.
  *
- * <p>It prefers the best successor of the {@link Voters}. Writes wait
- * during a transfer, so it begins only once that voter has the entries that were committed at the start. After half an
- * election timeout, any voter that has them will do. If a transfer fails, the next voter is tried.
+ * <p>It prefers the best successor of the {@link Voters}. Writes wait during a transfer, so it begins only once that
+ * voter has the entries that were committed at the start. After half an election timeout, any voter that has them will
+ * do. If a transfer fails, the next voter is tried.
  *
  * <p>Limits: gives up after two election timeouts. On failure: stopped, like after a failed transfer.
  */
@@ -107,9 +107,11 @@ final class LeadershipHandover extends AbstractTimerBehavior<LeadershipHandover.
         if (!preferBest) eligible.retainAll(caughtUp);
         long transferee = eligible.isEmpty() ? 0 : eligible.getFirst();
         var self = getContext().getSelf();
-        if (caughtUp.contains(transferee))
+        if (caughtUp.contains(transferee)) {
             member.transferLeadership(transferee, reason, outcome -> self.tell(new TransferEnded(transferee, outcome)));
-        else timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
+        } else {
+            timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
+        }
         return this;
     }
 

@@ -41,16 +41,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The root of a member's actors, and the owner of its life cycle. It has one behavior for each {@link Phase}, and publishes the
- * {@link ServiceStatus}. Its monitors only measure, and it alone reacts to what they find; see {@link MemberFitness}.
+ * The root of a member's actors, and the owner of its life cycle. It has one behavior for each {@link Phase}, and
+ * publishes the {@link ServiceStatus}. Its monitors only measure, and it alone reacts to what they find; see
+ * {@link MemberFitness}.
  *
  * <pre>
  *   joining → opening → catching up → serving ⇄ awaiting store
  *                            └───────────┴────────────┴──────→ stopping
  * </pre>
  *
- * A member with a WAL begins with opening. In any phase it exits if an actor terminates, because it must not look healthy without one. Its
- * owner gets the cause, and decides whether to create it again.
+ * A member with a WAL begins with opening. In any phase it exits if an actor terminates, because it must not look
+ * healthy without one. Its owner gets the cause, and decides whether to create it again.
  */
 public final class Member {
     /** Ticks for which a removed member keeps running, so that its peers can still learn what it has committed. */
@@ -63,9 +64,9 @@ public final class Member {
     public record Stop() implements Command {}
 
     /**
-     * The first step of a graceful stop: a leader transfers its leadership, and the member keeps serving. {@code replyTo} is notified
-     * within two election timeouts, whether or not the transfer has succeeded. The actor from {@link MembershipController#beforeStop} runs
-     * first, and adds to that time.
+     * The first step of a graceful stop: a leader transfers its leadership, and the member keeps serving.
+     * {@code replyTo} is notified within two election timeouts, whether or not the transfer has succeeded. The actor
+     * from {@link MembershipController#beforeStop} runs first, and adds to that time.
      */
     public record PrepareStop(ActorRef<Done> replyTo) implements Command {}
 
@@ -415,10 +416,12 @@ public final class Member {
         if (running != null) running.onStopped();
         var exited = new Exited(exitCause);
         long persistedIndex = running == null ? 0 : running.facade.status().persistedIndex();
-        if (files == null) owner.accept(exited);
-        else
+        if (files == null) {
+            owner.accept(exited);
+        } else {
             files.thenAccept(opened -> close(opened, persistedIndex))
                     .whenComplete((closed, failure) -> owner.accept(exited));
+        }
         return Behaviors.same();
     }
 

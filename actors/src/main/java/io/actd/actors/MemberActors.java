@@ -64,7 +64,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberActors {
 
-    /** Number of peers that can lag at once before the messages in flight to them exceed the memory budget. All learners count as one. */
+    /**
+     * Number of peers that can lag at once before the messages in flight to them exceed the memory budget. All learners
+     * count as one.
+     */
     private static final int MAX_LAGGING_PEERS = 4;
 
     private static final int MAX_INFLIGHT_MESSAGES = 512;
@@ -284,12 +287,14 @@ final class MemberActors {
     /** Publishes Raft's status, and reports a change of the leader, term or role. Runs on the Raft node's thread. */
     private void onStatus(RaftStatus status) {
         var before = facade.status();
-        if (before.leader() != status.leader() || before.term() != status.term())
+        if (before.leader() != status.leader() || before.term() != status.term()) {
             facade.listener().onEvent(new MemberEvent.LeaderChanged(status));
+        }
         facade.publish(status);
         if (before.leader() != status.leader()) peers.leader(status.leader());
-        if (before.leader() != status.leader() || before.role() != status.role())
+        if (before.leader() != status.leader() || before.role() != status.role()) {
             guardian.tell(new Member.RoleChanged(status));
+        }
     }
 
     private RaftConfig raftConfig() {

@@ -225,9 +225,11 @@ final class MemberFacade implements MemberApi {
             ResponseCallback callback,
             RaftNode.Command proposal,
             @Nullable CommandPayload retryable) {
-        if (closed || state().members().allows(command.feature()))
+        if (closed || state().members().allows(command.feature())) {
             submit(command.requestId(), command.heldBytes(), callback, proposal, retryable);
-        else callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
+        } else {
+            callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
+        }
     }
 
     private void submit(
@@ -250,9 +252,11 @@ final class MemberFacade implements MemberApi {
     @Override
     public void changeMembers(MemberChange change, ResponseCallback callback) {
         // Only the leader checks and decides a promotion (spec M-10).
-        if (change instanceof MemberChange.Promote promote)
+        if (change instanceof MemberChange.Promote promote) {
             forward(MemberPromoteRequest.newBuilder().setID(promote.memberId()), callback);
-        else proposeChange(change, callback);
+        } else {
+            proposeChange(change, callback);
+        }
     }
 
     /** Promotes a learner; only the leader may do this. */
@@ -309,9 +313,7 @@ final class MemberFacade implements MemberApi {
         });
     }
 
-    /**
-     * Submits a rare request that is not a command. It counts toward the pending responses.
-     */
+    /** Submits a rare request that is not a command. It counts toward the pending responses. */
     private void submitControlRequest(ResponseCallback callback, LongFunction<RaftNode.Command> command) {
         long requestId = nextRequestId();
         submit(requestId, CONTROL_REQUEST_BYTES, callback, command.apply(requestId), null);

@@ -98,13 +98,15 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine machine, Stor
     }
 
     /**
-     * Durably creates the WAL of a new member. From then on each start is a restart. In a new cluster the WAL holds one committed conf change
-     * per initial member, so that all start from the same entries (spec FM-20, FM-36). A joining member gets all entries from the leader.
+     * Durably creates the WAL of a new member. From then on each start is a restart. In a new cluster the WAL holds one
+     * committed conf change per initial member, so that all start from the same entries (spec FM-20, FM-36). A joining
+     * member gets all entries from the leader.
      */
     private static Wal createLog(MemberConfig config, Environment environment, WalOptions options) {
         var metadata = new WalMetadata(config.self().getID(), config.clusterId());
-        if (config.start() == MemberConfig.Start.JOIN)
+        if (config.start() == MemberConfig.Start.JOIN) {
             return Wal.create(environment, config.walDir(), metadata, options);
+        }
         var entries = new ArrayList<Entry>();
         for (var member : config.initialMembers()) {
             var payload = Payload.of(ConfChanges.bootstrap(member));
@@ -123,8 +125,9 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine machine, Stor
         try (wal;
                 machine) {
             var state = machine.view();
-            if (state.appliedIndex() <= persistedIndex && machine.flush())
+            if (state.appliedIndex() <= persistedIndex && machine.flush()) {
                 state.store().checkpoint().saveBeforeClose();
+            }
         }
     }
 }

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of {@link Member} that gives the measurements to the {@link FitnessPolicy}, and carries out its verdict
- * (ADR 26). Confined to that actor. One handover and one change of the alarm run at a time.
+ * The part of {@link Member} that gives the measurements to the {@link FitnessPolicy}, and carries out its verdict (ADR
+ * 26). Confined to that actor. One handover and one change of the alarm run at a time.
  */
 final class MemberFitness {
     private static final Logger log = LoggerFactory.getLogger(MemberFitness.class);
@@ -91,14 +91,17 @@ final class MemberFitness {
         verdict = FitnessPolicy.decide(config, own, voters, before, clock.nanoTime());
 
         if (!verdict.fitness().equals(before.fitness())) changeFitness(before.fitness(), verdict.fitness());
-        if (own.role() == Role.LEADER && measurement instanceof Measurement.Progress)
+        if (own.role() == Role.LEADER && measurement instanceof Measurement.Progress) {
             actors.rankSuccessors(voters.successors());
+        }
         if (verdict.handover() != null && !verdict.fitness().has(Problem.STOPPING)) handOver(verdict.handover());
         if (verdict.repair() != before.repair() && damage != null) repair(damage);
         // An older measurement could raise the alarm again after an operator has freed space and disarmed it.
         if (measurement instanceof Measurement.Space
                 && alarmChange.isDone()
-                && member.status().hasLeader()) changeAlarm();
+                && member.status().hasLeader()) {
+            changeAlarm();
+        }
         return !own.found().isEmpty();
     }
 
@@ -121,8 +124,9 @@ final class MemberFitness {
     }
 
     private Role role() {
-        if (member.state().membership().isVoter(member.memberId()))
+        if (member.state().membership().isVoter(member.memberId())) {
             return member.status().isLeader() ? Role.LEADER : Role.FOLLOWER;
+        }
         return member.isReplica() ? Role.REPLICA : Role.LEARNER;
     }
 
@@ -132,11 +136,14 @@ final class MemberFitness {
         if (now.problems().equals(before.problems())) return;
         actors.announce();
         var slowness = now.find(Problem::isSlowness);
-        if ((slowness == null) != (before.find(Problem::isSlowness) == null))
+        if ((slowness == null) != (before.find(Problem::isSlowness) == null)) {
             member.listener().onEvent(new MemberEvent.DegradationChanged(slowness));
+        }
         for (var problem : Sets.symmetricDifference(before.problems(), now.problems())) {
             if (!problem.isFault()
-                    && (problem.error() == null || !member.serviceStatus().caughtUp())) continue;
+                    && (problem.error() == null || !member.serviceStatus().caughtUp())) {
+                continue;
+            }
             if (before.has(problem)) log.info("this member no longer has the problem that {}", problem.text());
             else if (problem.error() != null) log.warn("this member refuses calls, because {}", now.describe(problem));
             else if (member.serviceError() == null) log.warn("this member still serves, but {}", now.describe(problem));
@@ -161,11 +168,12 @@ final class MemberFitness {
         if (verdict.repair() == Verdict.Repair.WAIT && found.reason() != null) return;
         boolean replace = verdict.repair() == Verdict.Repair.REPLACE;
         found.store().setAbandoned(replace ? found.reason() : null);
-        if (verdict.repair() == Verdict.Repair.KEEP_DAMAGED)
+        if (verdict.repair() == Verdict.Repair.KEEP_DAMAGED) {
             log.error(
                     "local store is damaged: {}; no other voter with an intact store responds. If there is none, {}",
                     found.reason(),
                     StoreRepairer.ADVICE);
+        }
     }
 
     private void changeAlarm() {

@@ -27,15 +27,20 @@ record MemberShutdown(
                     member, config.electionTimeout(), () -> parent.tell(new Member.AwaitsHandover(true)));
             return after(delay.orElse(Behaviors.stopped()), () -> {
                 parent.tell(new Member.AwaitsHandover(false));
-                if (isAlone()) log.info("skipped leadership transfer for single voting member cluster");
-                else if (!member.status().isLeader())
+                if (isAlone()) {
+                    log.info("skipped leadership transfer for single voting member cluster");
+                } else if (!member.status().isLeader()) {
                     log.info("skipped leadership transfer; local server is not leader");
+                }
                 return handOver(Behaviors::stopped);
             });
         });
     }
 
-    /** Makes it safe to stop the actors. Even a prepared member may lead, if another one that stops has chosen it meanwhile. */
+    /**
+     * Makes it safe to stop the actors. Even a prepared member may lead, if another one that stops has chosen it
+     * meanwhile.
+     */
     Behavior<Done> finish() {
         return Behaviors.setup(context -> handOver(() -> awaitWal(member.state().appliedIndex(), 0)));
     }

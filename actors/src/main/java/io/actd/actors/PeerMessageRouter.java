@@ -92,8 +92,9 @@ final class PeerMessageRouter implements PeerListener {
         to.peerList.introduce(new PeerAddress(peer, alive.getPeerUrlsList()));
         connections.recordHealth(peer, HealthReport.decode(alive.getHealth()));
         to.delayMonitor.tell(new DelayMonitor.Reported(peer, alive.getHealth()));
-        if (alive.getRevisionsCount() > 0)
+        if (alive.getRevisionsCount() > 0) {
             to.corruptionChecker.tell(new CorruptionChecker.Revisions(peer, alive.getRevisionsMap()));
+        }
     }
 
     /**
@@ -124,8 +125,9 @@ final class PeerMessageRouter implements PeerListener {
     @Override
     public void onUnsent(PeerMessage message) {
         var to = actors;
-        if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal))
+        if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal)) {
             to.raftNode.tell(new RaftNode.ProposalUnsent(proposal));
+        }
     }
 
     @Override

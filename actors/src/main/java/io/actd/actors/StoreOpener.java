@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the store that belongs to a WAL. A corrupt store costs the member neither its log nor its vote (ADR 25). Blocking I/O.
+ * Loads the store that belongs to a WAL. A corrupt store costs the member neither its log nor its vote (ADR 25).
+ * Blocking I/O.
  *
  * @param forced whether the member starts with {@code --force-new-cluster}
  */
@@ -34,7 +35,8 @@ record StoreOpener(
     record Opened(StateMachine state, String name) {}
 
     /**
-     * Returns the stored state, an empty one if the WAL can rebuild a corrupt store, or a corrupt one that awaits a snapshot.
+     * Returns the stored state, an empty one if the WAL can rebuild a corrupt store, or a corrupt one that awaits a
+     * snapshot.
      *
      * @throws CorruptStoreException if the store is corrupt, and no other voter could replace it
      * @throws LogRollbackException if the WAL has lost entries
@@ -50,9 +52,10 @@ record StoreOpener(
                 return load(stores.recreateInitial());
             }
             boolean membersChanged = log.entries().stream().anyMatch(entry -> entry.type() == Entry.Type.CONF_CHANGE);
-            if (forced || (isAlone(log.snapshot().membership()) && !membersChanged))
+            if (forced || (isAlone(log.snapshot().membership()) && !membersChanged)) {
                 throw new CorruptStoreException(
                         e.getMessage() + "; no other voter has a copy, so " + StoreRepairer.ADVICE);
+            }
             var reason = String.valueOf(e.getMessage());
             return new Opened(
                     StateMachine.withoutStore(log.snapshot(), reason, dependencies.environment(), options(), headers),
@@ -69,8 +72,9 @@ record StoreOpener(
                     && state.view().members().find(log.metadata().memberId()) != null;
             if (!storeIsAhead) StoreDirectories.requireMatch(store, log);
             else if (!forced) throw logEndsBefore(state);
-            if (state.view().isCorrupt() && (forced || isAlone(state.view().membership())))
+            if (state.view().isCorrupt() && (forced || isAlone(state.view().membership()))) {
                 throw new CorruptStoreException("the store " + store.name() + " is marked as corrupt");
+            }
             return new Opened(state, store.name());
         } catch (Throwable failure) {
             try (var backend = store.backend()) {

@@ -1,6 +1,6 @@
 /**
- * The actors of a member. {@link io.actd.actors.Member} is their guardian: it opens the files, starts the other actors and stops them
- * again. A write passes through these packages:
+ * The actors of a member. {@link io.actd.actors.Member} is their guardian: it opens the files, starts the other actors
+ * and stops them again. A write passes through these packages:
  *
  * <pre>
  *   raft.RaftNode ──► wal.WalWriter
@@ -17,7 +17,8 @@
  *   <li>{@code api} has the narrower interfaces and the types that the actors share.
  *   <li>{@code bootstrap} decides which cluster a starting process belongs to.
  *   <li>{@code cluster} publishes the member's attributes, and checks changes of the membership.
- *   <li>{@code snapshot}, {@code forwarding}, {@code corruption} and {@code maintenance} each have the actors for one task.
+ *   <li>{@code snapshot}, {@code forwarding}, {@code corruption} and {@code maintenance} each have the actors for one
+ *       task.
  * </ul>
  */
 @NullMarked

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A membership mode in which a process finds its cluster and joins it without an operator. Whoever is admitted to the peer port can
- * then become a member, so the process refuses to start without peer authentication. A member that was removed, or whose disk has
- * lost data, joins again under a new ID.
+ * A membership mode in which a process finds its cluster and joins it without an operator. Whoever is admitted to the
+ * peer port can then become a member, so the process refuses to start without peer authentication. A member that was
+ * removed, or whose disk has lost data, joins again under a new ID.
  */
 public interface AutoJoin extends MembershipMode {
     /** Returns the flag that has turned this mode on, with its dashes, for error messages. */
@@ -21,7 +21,8 @@ public interface AutoJoin extends MembershipMode {
     String zone();
 
     /**
-     * Returns empty if a member that was removed is to join again. Otherwise it returns the message with which the process exits.
+     * Returns empty if a member that was removed is to join again. Otherwise it returns the message with which the
+     * process exits.
      *
      * @param member has caught up before it was removed
      */

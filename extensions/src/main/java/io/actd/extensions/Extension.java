@@ -8,13 +8,13 @@ import java.util.Optional;
 /**
  * A feature that etcd does not have. An instance has no state, because it serves all members in the process.
  *
- * <p>An extension declares its flags in a resource named {@code flags.table} in its package. The file of that name in the module
- * {@code node} explains the notation.
+ * <p>An extension declares its flags in a resource named {@code flags.table} in its package. The file of that name in
+ * the module {@code node} explains the notation.
  */
 public interface Extension {
     /**
-     * Returns what the extension adds to the replicated state. That is the extension itself if it is a {@link StateExtension}. It must
-     * not depend on flags, because all members must agree.
+     * Returns what the extension adds to the replicated state. That is the extension itself if it is a
+     * {@link StateExtension}. It must not depend on flags, because all members must agree.
      */
     default List<StateExtension> state() {
         return this instanceof StateExtension own ? List.of(own) : List.of();
@@ -29,7 +29,10 @@ public interface Extension {
         return Map.of();
     }
 
-    /** Returns the mode that replaces etcd's manual membership, if the flags ask for it. At most one extension may have one. */
+    /**
+     * Returns the mode that replaces etcd's manual membership, if the flags ask for it. At most one extension may have
+     * one.
+     */
     default Optional<AutoJoin> autoJoin(Flags flags) {
         return Optional.empty();
     }
@@ -42,7 +45,8 @@ public interface Extension {
     default void validate(Flags flags) {}
 
     /**
-     * Adds the extension's methods, listeners and tasks to a member that is about to start. With the default flags it must not do any I/O.
+     * Adds the extension's methods, listeners and tasks to a member that is about to start. With the default flags it
+     * must not do any I/O.
      *
      * @throws java.io.UncheckedIOException to fail the start, with a message for the operator
      */

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The values of a member's flags. Names have no leading dashes. Reading a flag that is not declared is a programming error. */
+/**
+ * The values of a member's flags. Names have no leading dashes. Reading a flag that is not declared is a programming
+ * error.
+ */
 public interface Flags {
     /** Returns whether the core or an extension declares this flag. */
     boolean isDeclared(String name);

@@ -112,8 +112,8 @@ public final class MemberSetup {
     }
 
     /**
-     * Returns a function that delivers a message to the member listeners of all extensions, as a {@link MemberEvent.FromExtension}. Use
-     * the function only after the setup has ended.
+     * Returns a function that delivers a message to the member listeners of all extensions, as a
+     * {@link MemberEvent.FromExtension}. Use the function only after the setup has ended.
      */
     public Consumer<Message> eventPublisher() {
         var all = MemberListener.all(memberListeners);

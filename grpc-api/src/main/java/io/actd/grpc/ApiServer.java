@@ -73,7 +73,8 @@ public final class ApiServer {
     }
 
     /**
-     * Serves the {@link #handler} on Netty. Until the member has joined its cluster, the endpoint must serve only the status (spec MD-7).
+     * Serves the {@link #handler} on Netty. Until the member has joined its cluster, the endpoint must serve only the
+     * status (spec MD-7).
      *
      * @throws IOException if the address cannot be bound
      */

@@ -38,17 +38,19 @@ record RequestRouter(
             return route(request);
         } catch (RuntimeException | StackOverflowError e) {
             // gRPC takes the HTTP status 500 for UNKNOWN, after which etcd's client gives up a watch.
-            if (isGrpc(request))
+            if (isGrpc(request)) {
                 return CompletableFuture.completedFuture(
                         GrpcResponses.failed(RpcException.of(e).status()));
+            }
             return CompletableFuture.completedFuture(internalServerError(e));
         }
     }
 
     private CompletionStage<HttpResponse> route(HttpRequest request) {
         var scalaRequest = (org.apache.pekko.http.scaladsl.model.HttpRequest) request;
-        if (traffic == TrafficType.HTTP)
+        if (traffic == TrafficType.HTTP) {
             return httpEndpoints.handle(request).exceptionally(RequestRouter::internalServerError);
+        }
         if (isGrpc(request)) return grpcHandler.handle(scalaRequest);
         if (traffic == TrafficType.GRPC) {
             request.discardEntityBytes(materializer);
@@ -68,8 +70,8 @@ record RequestRouter(
             // etcd sends no body. A request for "/" probably comes from a person, so it gets a hint.
             return CompletableFuture.completedFuture(
                     request.getUri().path().equals("/")
-                            ? rejected.withEntity(
-                                    "without TLS, HTTP/2 serves only gRPC; use HTTP/1.1 for JSON, /health and /metrics\n")
+                            ? rejected.withEntity("without TLS, HTTP/2 serves only gRPC; use HTTP/1.1"
+                                    + " for JSON, /health and /metrics\n")
                             : rejected);
         }
         return httpEndpoints.handle(request).exceptionally(RequestRouter::internalServerError);

@@ -33,7 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A request of the Auth service uses each of its fields, or is rejected. Each request gets new users and roles, written {@code $}. */
+/**
+ * A request of the Auth service uses each of its fields, or is rejected. Each request gets new users and roles, written
+ * {@code $}.
+ */
 class AuthFieldsTest {
     private static final String HASH_OF_SECRET =
             "JDJhJDA0JDd6L3V1MXVlM05XWG41dmludGhYNnVhQjVLMHBVajNVSk1kQXV3WXNpdm9RT0ZqSExYLm8y";
@@ -77,19 +80,21 @@ class AuthFieldsTest {
         var outcomes = new HashMap<Set<FieldDescriptor>, List<Object>>();
         for (var given : Sets.powerSet(fields)) {
             createUserAndRoles();
-            if (post(path(method), json(method.getInputType(), given)).statusCode() == 200)
+            if (post(path(method), json(method.getInputType(), given)).statusCode() == 200) {
                 outcomes.put(given, observe());
+            }
         }
         assertEquals(
                 fields,
                 outcomes.keySet().stream().flatMap(Set::stream).collect(Collectors.toSet()),
                 "the accepted fields");
         outcomes.forEach((given, outcome) -> {
-            for (var field : given)
+            for (var field : given) {
                 assertNotEquals(
                         outcome,
                         outcomes.get(Sets.difference(given, Set.of(field))),
                         field + " is ignored in " + given);
+            }
         });
     }
 
@@ -137,8 +142,9 @@ class AuthFieldsTest {
         var seen = new ArrayList<Object>();
         seen.add(
                 Json.parse(post("role/get", "{'role':'$'}").body()).path("perm").toString());
-        for (var user : List.of("$", "$new"))
+        for (var user : List.of("$", "$new")) {
             for (var password : List.of("", "old", "new", "secret")) seen.add(loginError(user, password));
+        }
         return seen;
     }
 

@@ -122,8 +122,9 @@ class BurstTest {
     void stop() throws Exception {
         channels.forEach(ManagedChannel::shutdownNow);
         try {
-            for (var budget : List.of(Budget.CONNECTIONS, Budget.REQUESTS, Budget.REPLIES))
+            for (var budget : List.of(Budget.CONNECTIONS, Budget.REQUESTS, Budget.REPLIES)) {
                 await(budget + " is free", () -> used(budget) == 0);
+            }
         } finally {
             server.close();
         }
@@ -141,11 +142,12 @@ class BurstTest {
 
     /** Each future has the size of the responses. The client does not repeat refused streams. */
     private List<CompletableFuture<Integer>> send(int count, int connections, String method, Message request) {
-        while (channels.size() < connections)
+        while (channels.size() < connections) {
             channels.add(NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                     .usePlaintext()
                     .disableRetry()
                     .build());
+        }
         return IntStream.range(0, count)
                 .mapToObj(i -> send(channels.get(i % connections), method, request))
                 .toList();
@@ -201,7 +203,10 @@ class BurstTest {
         assertEquals(count, calls.get("k").getKvs(0).getVersion());
     }
 
-    /** The event loop would need 20 s for these requests. Its own queue holds less than a second of them, and the socket the rest. */
+    /**
+     * The event loop would need 20 s for these requests. Its own queue holds less than a second of them, and the socket
+     * the rest.
+     */
     @Test
     @Tag("slow")
     void backlogInTheSocket_lateRequestsAreRejected() throws Exception {
@@ -246,7 +251,7 @@ class BurstTest {
         var open = IntStream.range(0, 10_000)
                 .mapToObj(i -> channel.newCall(method, CallOptions.DEFAULT))
                 .toList();
-        for (var call : open)
+        for (var call : open) {
             call.start(
                     new ClientCall.Listener<>() {
 
@@ -256,6 +261,7 @@ class BurstTest {
                         }
                     },
                     new Metadata());
+        }
         for (var call : open) {
             call.request(1);
             call.sendMessage(GET);
@@ -445,11 +451,12 @@ class BurstTest {
     @Tag("slow")
     void userWithStalledUploadsOnManyConnections_doesNotDelayAnotherUserAtItsAddress() throws Exception {
         var auth = AuthGrpc.newBlockingStub(server.channel());
-        for (var user : List.of("root", "greedy"))
+        for (var user : List.of("root", "greedy")) {
             auth.userAdd(AuthUserAddRequest.newBuilder()
                     .setName(user)
                     .setPassword("p")
                     .build());
+        }
         auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
                 .setUser("root")
                 .setRole("root")

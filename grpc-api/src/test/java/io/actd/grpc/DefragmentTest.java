@@ -123,8 +123,9 @@ class DefragmentTest {
         TestServer.await(
                 "the cluster version is decided",
                 () -> server.member().state().members().clusterVersion() != null);
-        for (var version : List.of("3.6", "3.6.0", "3.6.0-rc.1", "3.6.1+more"))
+        for (var version : List.of("3.6", "3.6.0", "3.6.0-rc.1", "3.6.1+more")) {
             assertEquals("3.7", downgrade(DowngradeAction.VALIDATE, version));
+        }
         for (var version : List.of("soon", "v3.6", "3", "3.6-rc", "")) {
             assertEquals(
                     "INVALID_ARGUMENT etcdserver: wrong downgrade target version format",

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A JWT outlives every change but those to its own user. Each test has a new user with a role of the same name, written {@code $}. */
+/**
+ * A JWT outlives every change but those to its own user. Each test has a new user with a role of the same name, written
+ * {@code $}.
+ */
 class JwtValidityTest {
     private static final String OLD = "etcdserver: revision of auth store is old";
     private static final HttpClient CLIENT =

@@ -136,8 +136,9 @@ class JwtVerificationTest {
         var rejectsSlow = new CallListener() {
             @Override
             public CompletionStage<?> admit(RpcMethod<?> method, Call call) {
-                if ("slow".equals(call.userName()))
+                if ("slow".equals(call.userName())) {
                     throw RpcException.of(new RequestException(EtcdError.RATE_EXCEEDED, "slow is limited"));
+                }
                 return null;
             }
         };

@@ -40,8 +40,9 @@ class KeepAliveStreamTest {
 
     private void send(int count) {
         var requests = LeaseGrpc.newStub(server.channel()).leaseKeepAlive(responses);
-        for (int id = 1; id <= count; id++)
+        for (int id = 1; id <= count; id++) {
             requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+        }
     }
 
     @Test

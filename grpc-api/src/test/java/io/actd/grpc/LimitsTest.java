@@ -341,8 +341,9 @@ class LimitsTest {
                 var socket = connect(server)) {
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             memory.acquire(memory.limitBytes() - 400_000);
-            for (int i = 0; i < 100; i++)
+            for (int i = 0; i < 100; i++) {
                 send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Lease/LeaseKeepAlive"));
+            }
             await("it is counted", () -> exceeded.getOrDefault(Limit.MEMORY, 0) >= 50);
             var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), responses).onNext(StreamCallsTest.create("k"));

@@ -122,9 +122,7 @@ class MetadataTest {
 
         var metadata = new Metadata();
         metadata.put(Metadata.Key.of("x-long", Metadata.ASCII_STRING_MARSHALLER), "v".repeat(100_000));
-        for (int i = 0; i < 100; i++) {
-            metadata.put(Metadata.Key.of("x-" + i, Metadata.ASCII_STRING_MARSHALLER), "v");
-        }
+        for (int i = 0; i < 100; i++) metadata.put(Metadata.Key.of("x-" + i, Metadata.ASCII_STRING_MARSHALLER), "v");
         var channel =
                 ClientInterceptors.intercept(server.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
         var put = PutRequest.newBuilder().setKey(bytes("watched")).build();

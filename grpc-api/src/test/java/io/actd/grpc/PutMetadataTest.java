@@ -87,10 +87,11 @@ class PutMetadataTest {
 
     @Test
     void invalidOptions_areRejected() {
-        for (var ttl : List.of("", "0", "-1", "30s", "9".repeat(30)))
+        for (var ttl : List.of("", "0", "-1", "30s", "9".repeat(30))) {
             assertEquals(
                     "INVALID_ARGUMENT actd: the TTL must be a positive number of seconds",
                     errorOf(() -> put("actd-ttl", ttl, key("bad"))));
+        }
         assertEquals(
                 "OUT_OF_RANGE etcdserver: too large lease TTL",
                 errorOf(() -> put("actd-ttl", "9000000001", key("bad"))));

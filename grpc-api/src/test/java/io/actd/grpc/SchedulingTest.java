@@ -158,8 +158,9 @@ class SchedulingTest {
         var calls = new TestCalls(server);
         for (int i = 0; i < Command.MANY_KEYS; ) {
             var txn = TxnRequest.newBuilder();
-            for (int end = i + 128; i < end; i++)
+            for (int end = i + 128; i < end; i++) {
                 txn.addSuccessBuilder().getRequestPutBuilder().setKey(bytes("k" + i));
+            }
             KVGrpc.newBlockingStub(server.channel()).txn(txn.build());
         }
         var delete = DeleteRangeRequest.newBuilder()

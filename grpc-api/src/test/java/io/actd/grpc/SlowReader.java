@@ -20,8 +20,9 @@ final class SlowReader implements ClientResponseObserver<WatchRequest, WatchResp
 
     @Override
     public void onNext(WatchResponse response) {
-        for (var event : response.getEventsList())
+        for (var event : response.getEventsList()) {
             lastRevision.set(event.getKv().getModRevision());
+        }
     }
 
     @Override

@@ -163,7 +163,9 @@ class StateLimitsTest {
         assertEquals(invalid, errorOf(() -> call("Cluster/MemberUpdate", update)));
     }
 
-    /** Repeats a request until it fails, which must be when more than half of the share is used, and not more than all. */
+    /**
+     * Repeats a request until it fails, which must be when more than half of the share is used, and not more than all.
+     */
     private String firstError(Budget budget, IntConsumer request) {
         var error = errorOf(() -> IntStream.range(0, 100).forEach(request));
         var share = memory.of(budget);

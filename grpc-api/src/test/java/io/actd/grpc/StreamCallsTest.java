@@ -138,8 +138,9 @@ class StreamCallsTest {
                 open.add(responses);
             }
             // Some are cancelled before their first response, some after.
-            if (round % 2 == 0)
+            if (round % 2 == 0) {
                 for (var responses : open) assertTrue(responses.next().getCreated());
+            }
             open.forEach(ReceivedResponses::cancel);
             open.clear();
             calls.put("other", "fine");
@@ -246,11 +247,15 @@ class StreamCallsTest {
         assertEquals(700, merged(counted).getCount());
     }
 
-    /** etcd 3.7.1 gives these orders and errors, but sorts only within a chunk (findings/etcd-range-stream-sorts-each-chunk.sh). */
+    /**
+     * etcd 3.7.1 gives these orders and errors, but sorts only within a chunk
+     * (findings/etcd-range-stream-sorts-each-chunk.sh).
+     */
     @Test
     void rangeStreamWithASortTarget_sortsAcrossChunksUnlessItHasAnOrder() throws Exception { // spec RS-2, RS-9
-        for (var put : List.of("c9", "a9", "d2", "b1", "a9", "c4", "a3"))
+        for (var put : List.of("c9", "a9", "d2", "b1", "a9", "c4", "a3")) {
             calls.put("sorted/" + put.charAt(0), put.substring(1).repeat(420_000));
+        }
         var orders = Map.of("VERSION", "bdca", "CREATE", "cadb", "MOD", "dbca", "VALUE", "bdac");
         for (var expected : orders.entrySet()) {
             var request = RangeRequest.newBuilder()
@@ -258,17 +263,19 @@ class StreamCallsTest {
                     .setRangeEnd(bytes("sorted0"))
                     .setSortTarget(RangeRequest.SortTarget.valueOf(expected.getKey()));
             var keys = new StringBuilder();
-            for (var kv : merged(request.build()).getKvsList())
+            for (var kv : merged(request.build()).getKvsList()) {
                 keys.append(kv.getKey().toStringUtf8().substring("sorted/".length()));
+            }
             assertEquals(expected.getValue(), keys.toString());
             assertEquals(calls.range(request.setLimit(3).build()), merged(request.build()));
             assertEquals(
                     "UNIMPLEMENTED RangeStream does not support revision filters",
                     rangeStream(request.setMaxCreateRevision(1).build()).status());
-            for (var order : List.of(RangeRequest.SortOrder.ASCEND, RangeRequest.SortOrder.DESCEND))
+            for (var order : List.of(RangeRequest.SortOrder.ASCEND, RangeRequest.SortOrder.DESCEND)) {
                 assertEquals(
                         "UNIMPLEMENTED RangeStream does not support custom sort orders",
                         rangeStream(request.setSortOrder(order).build()).status());
+            }
         }
     }
 

@@ -71,7 +71,10 @@ public final class TestServer implements AutoCloseable {
     private static final String PEKKO =
             "pekko { io.tcp.register-timeout = 1 minute, stream.materializer.io.tcp.coalesce-writes = 0 }";
 
-    /** An actor system parses the manifests of all jars to compare Pekko's versions, which is half of the work of its start. */
+    /**
+     * An actor system parses the manifests of all jars to compare Pekko's versions, which is half of the work of its
+     * start.
+     */
     private static final ClassLoader WITHOUT_MANIFESTS = new ClassLoader(TestServer.class.getClassLoader()) {
         @Override
         public Enumeration<URL> getResources(String name) throws IOException {
@@ -132,9 +135,7 @@ public final class TestServer implements AutoCloseable {
         return start(dir, TestApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> api);
     }
 
-    /**
-     * @param view wraps the member before the API layer receives it
-     */
+    /** @param view wraps the member before the API layer receives it */
     public static TestServer start(
             Path dir, ApiConfig config, ApiMetrics metrics, long quotaBytes, UnaryOperator<MemberApi> view)
             throws Exception {
@@ -237,8 +238,9 @@ public final class TestServer implements AutoCloseable {
         var ready = new CompletableFuture<MemberApi>();
         Consumer<Member.Report> reports = report -> {
             if (report instanceof Member.Opened member) opened.complete(member.api());
-            if (report instanceof Member.StatusChanged(var status) && status.phase() == ServiceStatus.Phase.SERVING)
+            if (report instanceof Member.StatusChanged(var status) && status.phase() == ServiceStatus.Phase.SERVING) {
                 ready.complete(opened.join());
+            }
             if (report instanceof Member.Exited(var cause) && cause != null) ready.completeExceptionally(cause);
         };
 

@@ -72,9 +72,7 @@ class ClusterIT {
     /** After the last step no member of this cluster runs any more, so there is nothing to compare. */
     @AfterEach
     void assertEqualHashes() {
-        if (!cluster.running().isEmpty()) {
-            cluster.awaitEqualHashes();
-        }
+        if (!cluster.running().isEmpty()) cluster.awaitEqualHashes();
     }
 
     @AfterAll
@@ -116,9 +114,7 @@ class ClusterIT {
         for (ServerProcess writer : cluster.members()) {
             String key = "by-" + writer.name();
             assertEquals("OK\n", out(writer, "put", key, "v"));
-            for (ServerProcess reader : cluster.members()) {
-                assertEquals(key + "\nv\n", out(reader, "get", key));
-            }
+            for (ServerProcess reader : cluster.members()) assertEquals(key + "\nv\n", out(reader, "get", key));
         }
         // operations.md §8.2: each member counts all puts it applied, whichever member the client asked
         for (ServerProcess member : cluster.members()) {
@@ -160,9 +156,7 @@ class ClusterIT {
         ServerProcess follower = cluster.follower();
         String target = Long.toHexString(follower.id());
         ExternalCommand.Result moved = all("move-leader", target);
-        if (moved.exitCode() != 0) {
-            return Optional.empty();
-        }
+        if (moved.exitCode() != 0) return Optional.empty();
         assertEquals(
                 "Leadership transferred from " + Long.toHexString(leader.id()) + " to " + target + "\n", moved.out());
         return Optional.of(leader).filter(before -> cluster.leader() == follower);
@@ -176,9 +170,7 @@ class ClusterIT {
         killed.kill9();
         ServerProcess survivor = cluster.running().get(0);
         survivor.put("without", "one");
-        for (int i = 0; i < 50; i++) {
-            survivor.put("missed-" + i, "v");
-        }
+        for (int i = 0; i < 50; i++) survivor.put("missed-" + i, "v");
         killed.restart();
         assertEquals("missed-49\nv\n", out(killed, "get", "missed-49"));
     }
@@ -339,9 +331,7 @@ class ClusterIT {
     void quorumLost_servesSerializableReadsAndCanForceNewCluster() {
         ServerProcess survivor = cluster.follower();
         for (ServerProcess other : cluster.members()) {
-            if (other != survivor) {
-                other.kill9();
-            }
+            if (other != survivor) other.kill9();
         }
         Await.until("no leader is known", () -> survivor.status()
                 .filter(status -> status.getLeader() == 0)
@@ -450,9 +440,7 @@ class ClusterIT {
             ExternalCommand.Result result = etcdctl(member.endpoint(), command);
             boolean again = result.exitCode() != 0
                     && NO_LEADER_ERRORS.matcher(result.all()).find();
-            if (!again) {
-                assertEquals(0, result.exitCode(), result::all);
-            }
+            if (!again) assertEquals(0, result.exitCode(), result::all);
             return again ? Optional.empty() : Optional.of(result.out());
         });
     }

@@ -207,9 +207,7 @@ class EtcdctlIT {
             lines.await(format.equals("json") ? "\"d3o=\"" : "wz", Await.TIMEOUT);
             List<String> shown = lines.all();
             int from = 0;
-            while (!shown.get(from).contains(format.equals("json") ? "\"dzE=\"" : "w1")) {
-                from++;
-            }
+            while (!shown.get(from).contains(format.equals("json") ? "\"dzE=\"" : "w1")) from++;
             return String.join("\n", shown.subList(from, shown.size()))
                     .replaceAll(
                             "\"(cluster_id|member_id|raft_term|revision|create_revision|mod_revision)\":\\d+", "$1");
@@ -241,7 +239,9 @@ class EtcdctlIT {
         assertEquals(theirs.normalised(), ours.normalised(), () -> ours + "\ninstead of\n" + theirs);
     }
 
-    /** The output for the server under test. etcd gets the same command, so that both stores stay at the same revision. */
+    /**
+     * The output for the server under test. etcd gets the same command, so that both stores stay at the same revision.
+     */
     private static String out(String... command) {
         run(etcd, "", command);
         return run(server, "", command).out();
@@ -265,7 +265,9 @@ class EtcdctlIT {
             return result.out();
         }
 
-        /** The output without ids, ports, durations and values that a server may choose; of stderr only the error lines. */
+        /**
+         * The output without ids, ports, durations and values that a server may choose; of stderr only the error lines.
+         */
         String normalised() {
             String text = (result.out() + errors())
                     .replaceAll("127\\.0\\.0\\.1:" + of.config().peerPort(), "PEER")

@@ -92,9 +92,7 @@ class FirstStartIT {
         long wholeNanos = startupNanos();
         String[] shortLog = {"--snapshot-count=5", "--snapshot-catchup-entries=5"};
         ServerProcess first = servers.start(shortLog);
-        for (int i = 0; i < 50; i++) {
-            first.put("key" + i, "value");
-        }
+        for (int i = 0; i < 50; i++) first.put("key" + i, "value");
         int moments = FaultCluster.times(1);
         for (int i = 0; i < moments; i++) {
             ServerConfig config = servers.configure(ServerUnderTest.underTest());

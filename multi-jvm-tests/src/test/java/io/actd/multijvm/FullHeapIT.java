@@ -32,7 +32,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Members with the heap of a 256 MiB container stop accepting keys before it is full, and keep working at that limit. */
+/**
+ * Members with the heap of a 256 MiB container stop accepting keys before it is full, and keep working at that limit.
+ */
 @Tag("rotating")
 class FullHeapIT {
     private static final Map<String, String> SMALL_HEAP =

@@ -172,9 +172,7 @@ class LostDiskIT {
     }
 
     private static void put(ServerProcess at, int count) {
-        for (int i = 0; i < count; i++) {
-            at.put("acked" + i, "value");
-        }
+        for (int i = 0; i < count; i++) at.put("acked" + i, "value");
     }
 
     private static void loseDisk(ServerProcess member) {

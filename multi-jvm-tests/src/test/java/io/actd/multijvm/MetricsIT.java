@@ -139,8 +139,9 @@ class MetricsIT {
         }
         awaitAny(survivors, "etcd_network_peer_sent_failures_total{To=\"" + id + "\"}");
         puts(survivors.get(0), MORE_THAN_THE_LOG_KEEPS);
-        for (ServerProcess survivor : survivors)
+        for (ServerProcess survivor : survivors) {
             survivor.log().await("saved snapshot to disk", Await.TIMEOUT); // spec OP-89
+        }
 
         killed.restart();
         for (ServerProcess member : cluster.members()) {

@@ -144,9 +144,7 @@ class ProcessIT {
         assertEquals(0, version.exitCode());
         List<String> lines = version.out().lines().toList();
         List<String> names = List.of("etcd Version: 3.", "Git SHA: ", "Go Version: ", "Go OS/Arch: ");
-        for (int i = 0; i < names.size(); i++) {
-            assertTrue(lines.get(i).startsWith(names.get(i)), version.out());
-        }
+        for (int i = 0; i < names.size(); i++) assertTrue(lines.get(i).startsWith(names.get(i)), version.out());
         for (String flag : List.of("--help", "-h")) {
             ExternalCommand.Result help = run(flag);
             assertEquals(0, help.exitCode());

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Types the README's commands into a shell, unchanged and on the default ports. Each must succeed and print the text after its {@code #
- * prints:} comment. A command that runs "until Ctrl-C" is started in the background, and must become ready to serve clients.
+ * Types the README's commands into a shell, unchanged and on the default ports. Each must succeed and print the text
+ * after its {@code # prints:} comment. A command that runs "until Ctrl-C" is started in the background, and must become
+ * ready to serve clients.
  */
 final class ReadmeShell implements AutoCloseable {
     private final Path readme;
@@ -93,8 +94,9 @@ final class ReadmeShell implements AutoCloseable {
         input.flush();
         var printed = new StringBuilder();
         String line;
-        while ((line = output.readLine()) != null && !line.startsWith("status="))
+        while ((line = output.readLine()) != null && !line.startsWith("status=")) {
             printed.append(line).append('\n');
+        }
         assertEquals("status=0", line, command + "\n" + printed);
         return printed.toString();
     }

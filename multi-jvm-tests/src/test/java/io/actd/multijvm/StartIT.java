@@ -60,8 +60,8 @@ class StartIT {
         var cluster = "m1=" + first.peerUrl() + ",m2=" + second.peerUrl() + ",m3=" + third.peerUrl();
         var management = "http://127.0.0.1:" + Ports.free(1)[0];
         ServerProcess waiting = servers.launch(first.in(cluster, "m1", "--listen-metrics-urls", url));
-        var why =
-                "{\"health\":\"false\",\"reason\":\"waiting for other members: bootstrapping needs all initial members: m2=";
+        var why = "{\"health\":\"false\",\"reason\":\"waiting for other members:"
+                + " bootstrapping needs all initial members: m2=";
         Await.until("says for whom it waits", () -> status(url + "/health").startsWith(why));
         var initialMembers =
                 List.of(waiting, servers.launch(second.in(cluster, "m2")), servers.launch(third.in(cluster, "m3")));
@@ -263,8 +263,9 @@ class StartIT {
         Members<ServerProcess> cluster = Members.start(servers, 3);
         cluster.member(0).put("k", "v");
         for (var member : cluster.members()) member.signal("TERM");
-        for (var member : cluster.members())
+        for (var member : cluster.members()) {
             assertEquals(ServerUnderTest.underTest().terminatedStatus(), member.awaitExit());
+        }
         for (var member : cluster.members()) member.relaunch();
         for (var member : cluster.members()) member.awaitReady();
         assertEquals("v", cluster.member(2).get("k"));

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Bitnami's libetcd.sh ({@code is_node_still_a_member}) starts a member on its old data and stops it at the first of a few log
- * messages. It keeps the data only if that message is about an established connection.
+ * Bitnami's libetcd.sh ({@code is_node_still_a_member}) starts a member on its old data and stops it at the first of a
+ * few log messages. It keeps the data only if that message is about an established connection.
  */
 @Tag("rotating")
 class TrialStartIT {

@@ -57,9 +57,7 @@ class WalCorruptionIT {
                 "etcd 3.4 hangs when its log is shorter than its store");
         ServerProcess server = SERVERS.start();
         try (EtcdClient client = server.connect()) {
-            for (int i = 0; i < PUTS; i++) {
-                client.put("k%03d".formatted(i), VALUE_PREFIX + i);
-            }
+            for (int i = 0; i < PUTS; i++) client.put("k%03d".formatted(i), VALUE_PREFIX + i);
         }
         server.terminate();
         template = server.config();

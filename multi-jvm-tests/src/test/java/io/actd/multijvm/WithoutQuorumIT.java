@@ -30,7 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A member that restarts without a quorum serves the status, and stays unusable for etcd's clients (spec MD-7, ADR 21). */
+/**
+ * A member that restarts without a quorum serves the status, and stays unusable for etcd's clients (spec MD-7, ADR 21).
+ */
 @Tag("rotating")
 class WithoutQuorumIT {
     private static final String ACTDCTL = "../bin/actdctl";
@@ -70,8 +72,9 @@ class WithoutQuorumIT {
         var alone = restartAlone(cluster.members());
         var endpoints = alone.endpoint() + "," + healthy.endpoint();
 
-        for (int i = 0; i < 20; i++)
+        for (int i = 0; i < 20; i++) {
             assertEquals("OK\n", run(etcdctl, endpoints, "put k v").all());
+        }
         assertEquals("OK\n", run(ACTDCTL, endpoints, "put k v").all());
         assertPrints("Healthy: default leads", run(ACTDCTL, endpoints, "cluster status"));
         var key = ByteSequence.from("k", UTF_8);
@@ -81,8 +84,9 @@ class WithoutQuorumIT {
                     .loadBalancerPolicy(policy)
                     .retryMaxAttempts(0)
                     .build()) {
-                for (int i = 0; i < 20; i++)
+                for (int i = 0; i < 20; i++) {
                     jetcd.getKVClient().put(key, key).get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                }
             }
         }
         try (var http =
@@ -109,8 +113,9 @@ class WithoutQuorumIT {
         cluster.ca().issue("nobody", "");
         var members = cluster.start("--bcrypt-cost=4").members();
         var plain = members.getFirst().endpoint();
-        for (var command : List.of("user add root:pw", "role add root", "user grant-role root root", "auth enable"))
+        for (var command : List.of("user add root:pw", "role add root", "user grant-role root root", "auth enable")) {
             assertEquals("", run(ACTDCTL, plain, command).err());
+        }
         // Unlike a crash, this flushes the last entry.
         members.getFirst().terminate();
         var alone = restartAlone(members);

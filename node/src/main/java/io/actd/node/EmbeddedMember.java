@@ -29,17 +29,20 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The member reopens its files and rejoins its cluster by itself. If it cannot start or continue, the actor throws a
- * {@link MemberFailedException} for the application's supervision, after it has released its ports and files. If the member is removed from
- * its cluster, the actor stops. Stopping the actor or its system stops the member gracefully.
+ * {@link MemberFailedException} for the application's supervision, after it has released its ports and files. If the
+ * member is removed from its cluster, the actor stops. Stopping the actor or its system stops the member gracefully.
  *
- * <p>Raft runs in a private actor system, so that the application's dispatchers cannot delay it. While the member starts or stops, it
- * uses up to two threads of the application's dispatcher for blocking I/O.
+ * <p>Raft runs in a private actor system, so that the application's dispatchers cannot delay it. While the member
+ * starts or stops, it uses up to two threads of the application's dispatcher for blocking I/O.
  */
 public final class EmbeddedMember {
     /** The messages of the actor. */
     public sealed interface Command {}
 
-    /** Sends the current status, and each later one until the subscriber stops. The subscription outlives a restart of this actor. */
+    /**
+     * Sends the current status, and each later one until the subscriber stops. The subscription outlives a restart of
+     * this actor.
+     */
     public record Subscribe(ActorRef<Status> subscriber) implements Command {}
 
     /** Ends a subscription. */
@@ -50,7 +53,8 @@ public final class EmbeddedMember {
     /**
      * The status of the member.
      *
-     * @param clientUrls such as {@code http://127.0.0.1:2379}; empty before {@link Phase#SERVING}. Port 0 picks another port at each restart
+     * @param clientUrls such as {@code http://127.0.0.1:2379}; empty before {@link Phase#SERVING}. Port 0 picks another
+     *     port at each restart
      */
     public record Status(Phase phase, List<String> clientUrls) {}
 

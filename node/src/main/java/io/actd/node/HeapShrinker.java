@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Requests a collection when the heap is much larger than its content (ADR 9).
  *
- * <p>G1 grows a heap that is far below its maximum as soon as young collections take a few percent of the time. It shrinks the heap
- * only in a concurrent cycle, which it does not start while most of the heap is free.
+ * <p>G1 grows a heap that is far below its maximum as soon as young collections take a few percent of the time. It
+ * shrinks the heap only in a concurrent cycle, which it does not start while most of the heap is free.
  *
  * <p>JDK 25's serial collector grows the old generation to its maximum before it collects it, however little is live.
  */
@@ -26,7 +26,9 @@ final class HeapShrinker implements Runnable {
 
     private HeapShrinker() {}
 
-    /** Starts a daemon thread, which does nothing unless the collector is serial or explicit collections are concurrent. */
+    /**
+     * Starts a daemon thread, which does nothing unless the collector is serial or explicit collections are concurrent.
+     */
     static void start() {
         Thread.ofPlatform().name("actd-heap-shrinker").daemon().start(new HeapShrinker());
     }
@@ -35,11 +37,13 @@ final class HeapShrinker implements Runnable {
     public void run() {
         try {
             Thread.sleep(INTERVAL_MILLIS);
-            for (var pool : ManagementFactory.getMemoryPoolMXBeans())
+            for (var pool : ManagementFactory.getMemoryPoolMXBeans()) {
                 if (pool.getName().equals(SERIAL_OLD_GENERATION)) monitorSerial(pool);
-            if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:+ExplicitGCInvokesConcurrent"))
+            }
+            if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:+ExplicitGCInvokesConcurrent")) {
                 monitorConcurrent(
                         ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getInit());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -144,12 +144,13 @@ public final class Main {
         ConfigValidator.check(settings);
         var config = NodeConfig.of(settings);
         var failpoints = new Failpoints();
-        if (!environment.getOrDefault("ACTD_FAILPOINTS", "").isBlank())
+        if (!environment.getOrDefault("ACTD_FAILPOINTS", "").isBlank()) {
             ServiceLoader.load(Failpoints.Schedule.class)
                     .findFirst()
                     .orElseThrow(() -> new ConfigException(
                             "ACTD_FAILPOINTS needs the test jar of actd-persistence in ACTD_CLASSPATH"))
                     .arm(failpoints);
+        }
         Node.start(config, failpoints, new MemberProcess());
         Systemd.notifyReady();
         return RUNNING;

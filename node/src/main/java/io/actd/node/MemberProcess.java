@@ -23,8 +23,8 @@ final class MemberProcess implements HostProcess {
     private static final Config FATAL = ConfigFactory.parseMap(Map.of("pekko.jvm-exit-on-fatal-error", true));
 
     /**
-     * Hides the jars' manifests. Pekko would read them all, and verify signed jars, to compare the versions of its modules, which the
-     * build has fixed.
+     * Hides the jars' manifests. Pekko would read them all, and verify signed jars, to compare the versions of its
+     * modules, which the build has fixed.
      */
     private static final ClassLoader WITHOUT_MANIFESTS = new ClassLoader(MemberProcess.class.getClassLoader()) {
         @Override

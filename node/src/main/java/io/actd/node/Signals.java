@@ -15,10 +15,12 @@ final class Signals {
     private Signals() {}
 
     /**
-     * Installs the handlers, or replaces them. The first signal runs {@code stop} and exits. A second signal exits immediately.
+     * Installs the handlers, or replaces them. The first signal runs {@code stop} and exits. A second signal exits
+     * immediately.
      *
-     * <p>etcd kills itself with the signal, which a JVM cannot do. systemd counts both that and the status 0 as a clean stop, but not
-     * 143, so the status after SIGTERM is 0. After SIGINT it is 130, which is what a shell reports for etcd, or 0 as PID 1.
+     * <p>etcd kills itself with the signal, which a JVM cannot do. systemd counts both that and the status 0 as a clean
+     * stop, but not 143, so the status after SIGTERM is 0. After SIGINT it is 130, which is what a shell reports for
+     * etcd, or 0 as PID 1.
      */
     static void handle(Runnable stop) {
         var stopping = new AtomicBoolean();

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies systemd of readiness if {@code NOTIFY_SOCKET} is set (sd_notify(3); spec OP-31, OP-121). By default systemd accepts
- * that only from the main process. The JDK has no Unix datagram sockets, so this uses the native transport in gRPC's Netty.
+ * Notifies systemd of readiness if {@code NOTIFY_SOCKET} is set (sd_notify(3); spec OP-31, OP-121). By default systemd
+ * accepts that only from the main process. The JDK has no Unix datagram sockets, so this uses the native transport in
+ * gRPC's Netty.
  */
 final class Systemd {
     private static final Logger log = LoggerFactory.getLogger(Systemd.class);

@@ -138,9 +138,9 @@ class AotCacheTest {
     }
 
     private String launches(String commands) throws Exception {
-        shell(
-                "cd \"$0\"; unset ACTD_NO_REBUILD ACTD_JAVA_OPTS; export ACTD_JAVA_HOME=\"$0/jdk\" PATH=\"$0/bin:$PATH\"; "
-                        + commands);
+        shell("cd \"$0\"; unset ACTD_NO_REBUILD ACTD_JAVA_OPTS; export"
+                + " ACTD_JAVA_HOME=\"$0/jdk\" PATH=\"$0/bin:$PATH\"; "
+                + commands);
         return String.join(" ", Files.readAllLines(dist.resolve("launches")));
     }
 

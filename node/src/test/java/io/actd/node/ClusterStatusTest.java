@@ -128,8 +128,9 @@ class ClusterStatusTest {
                 > 500);
 
         var last = "m" + channels.indexOf(follower);
-        for (var name : List.copyOf(members.keySet()))
+        for (var name : List.copyOf(members.keySet())) {
             if (!name.equals(last)) members.remove(name).close();
+        }
         var alone = awaitStatus(
                 follower,
                 "the quorum is lost",
@@ -138,8 +139,9 @@ class ClusterStatusTest {
                                         .filter(MemberStatus::getReachable)
                                         .count()
                                 == 1);
-        for (var each : alone.getMembersList())
+        for (var each : alone.getMembersList()) {
             assertEquals(each.getMember().getName().equals(last), each.getAppliedIndex() > 0);
+        }
         assertEquals(-1, ttl(follower));
     }
 }

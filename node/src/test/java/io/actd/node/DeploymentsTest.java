@@ -58,8 +58,9 @@ class DeploymentsTest {
     void generatedSettings_startAndRestartAMember(String deployment) throws Exception {
         var ca = new TestCa(dir, "ca.crt");
         for (var name : List.of("server", "peer", "client")) ca.issue(name, name, "localhost", "127.0.0.1");
-        if (load(deployment).contains("jwt.key"))
+        if (load(deployment).contains("jwt.key")) {
             ca.issue("jwt", "jwt", Duration.ofDays(1), TestCa.keys("RSA", 2048), false);
+        }
         assertEquals(2, startAndPut());
         assertEquals(3, startAndPut());
     }

@@ -109,8 +109,9 @@ class EmbeddedBehaviorTest {
             failpoints.disarm(name);
             throw new AssertionError("a broken invariant");
         });
-        for (var phase : List.of(Phase.STOPPING, Phase.OPENING, Phase.CATCHING_UP, Phase.SERVING))
+        for (var phase : List.of(Phase.STOPPING, Phase.OPENING, Phase.CATCHING_UP, Phase.SERVING)) {
             assertEquals(phase, statuses.receiveMessage().phase());
+        }
     }
 
     @Test

@@ -102,8 +102,8 @@ class EmbeddedMemberTest {
     /** Excludes the shared threads of the JDK and jetcd. */
     private static boolean isActdThread(Thread thread) {
         return !thread.getName()
-                .matches(
-                        "(ForkJoinPool|VirtualThread|Cleaner|CompletableFuture|process reaper|grpc-|vert|jetcd|globalEvent).*");
+                .matches("(ForkJoinPool|VirtualThread|Cleaner|CompletableFuture|process"
+                        + " reaper|grpc-|vert|jetcd|globalEvent).*");
     }
 
     @Test

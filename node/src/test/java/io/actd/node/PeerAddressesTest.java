@@ -214,8 +214,9 @@ class PeerAddressesTest {
         long added = nodes.get(3).member().memberId();
         await(() -> {
             for (int i = 0; i < 2; i++) {
-                if (nodes.get(i).isLeader())
+                if (nodes.get(i).isLeader()) {
                     call(i, client -> client.getMaintenanceClient().moveLeader(added));
+                }
             }
             return nodes.get(3).isLeader();
         });
@@ -252,9 +253,7 @@ class PeerAddressesTest {
         flags(member).put("peer-trusted-ca-file", dir.resolve("ca.crt").toString());
     }
 
-    /**
-     * @param urls each member's peer URLs, comma-separated
-     */
+    /** @param urls each member's peer URLs, comma-separated */
     private void configure(String... urls) {
         var cluster = IntStream.range(0, urls.length)
                 .mapToObj(i -> "m" + i + "=" + urls[i].replace(",", ",m" + i + "="))

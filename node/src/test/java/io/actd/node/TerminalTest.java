@@ -102,7 +102,9 @@ class TerminalTest {
         var ignored = "warn: ignored an unknown key in the configuration file (key=%s, did-you-mean=%s)";
         assertEquals(
                 List.of(
-                        "warn: unrecognized environment variable (environment-variable=ETCD_DATADIR=x, did-you-mean=ETCD_DATA_DIR)",
+                        "warn: unrecognized environment variable"
+                                + " (environment-variable=ETCD_DATADIR=x,"
+                                + " did-you-mean=ETCD_DATA_DIR)",
                         ignored.formatted("data_dir", "data-dir"),
                         ignored.formatted("peer-transport-security.cert-fle", "peer-transport-security.cert-file"),
                         ignored.formatted("client-transport-securty", "client-transport-security")),

@@ -13,7 +13,9 @@ public final class ByteSizes {
 
     private ByteSizes() {}
 
-    /** Parses a size such as {@code 5000}, {@code 1.5MB} or {@code 1GiB}. Returns empty if it is invalid or too large. */
+    /**
+     * Parses a size such as {@code 5000}, {@code 1.5MB} or {@code 1GiB}. Returns empty if it is invalid or too large.
+     */
     public static OptionalLong parse(String text) {
         var size = SIZE.matcher(text);
         if (!size.matches()) return OptionalLong.empty();

@@ -20,9 +20,9 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Verifies certificates with the JDK's trust manager, but ignores two extensions of the leaf, as Go and therefore etcd do: its key
- * usage and its Netscape certificate type. The chain, the dates, the extended key usage and the host name are always verified.
- * Supports only {@link SSLEngine}s. Thread-safe.
+ * Verifies certificates with the JDK's trust manager, but ignores two extensions of the leaf, as Go and therefore etcd
+ * do: its key usage and its Netscape certificate type. The chain, the dates, the extended key usage and the host name
+ * are always verified. Supports only {@link SSLEngine}s. Thread-safe.
  */
 public class CaTrustManager extends X509ExtendedTrustManager {
     private static final int DIGITAL_SIGNATURE = 0;

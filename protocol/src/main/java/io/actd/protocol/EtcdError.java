@@ -75,7 +75,8 @@ public enum EtcdError {
     AUTH_STORE_FULL(
             80,
             8,
-            "etcdserver: no memory for more users, roles, permissions or alarms; delete some, or give every member a larger heap"),
+            "etcdserver: no memory for more users, roles, permissions or alarms;"
+                    + " delete some, or give every member a larger heap"),
 
     // availability
     NO_LEADER(51, 14, "etcdserver: no leader"),

@@ -7,18 +7,17 @@ import io.actd.protocol.api.InternalRaftRequest;
  * of an existing one, or a new peer message. This keeps the cluster working during a rolling upgrade.
  *
  * <p>Each constant is one level of the cluster's {@link ServerVersion}. Add new constants at the end, and never change
- * a level, because peers and logs identify features by it. When every member supports a feature, the leader raises
- * the cluster version through the log. From that entry on, {@code ClusterTable.allows} is permanently true on all
- * members.
+ * a level, because peers and logs identify features by it. When every member supports a feature, the leader raises the
+ * cluster version through the log. From that entry on, {@code ClusterTable.allows} is permanently true on all members.
  */
 public enum Feature {
     /** What etcd has too, which every member supports. */
     ETCD(0, ""),
     /**
-     * Everything that actd 0.4.0 adds to etcd. Entries carry times, the minimum TTL and the learner limit, a lease records its
-     * grant, and an added member is bound to its first disk. Earlier entries, including those of a WAL that etcd wrote, are
-     * applied as etcd does. This build refuses a store with one of the levels 1 to 12, which no supported release has.
-     * The text {@code 0.2.0} is part of the stored cluster version, so it must not change.
+     * Everything that actd 0.4.0 adds to etcd. Entries carry times, the minimum TTL and the learner limit, a lease
+     * records its grant, and an added member is bound to its first disk. Earlier entries, including those of a WAL that
+     * etcd wrote, are applied as etcd does. This build refuses a store with one of the levels 1 to 12, which no
+     * supported release has. The text {@code 0.2.0} is part of the stored cluster version, so it must not change.
      */
     EXTENSIONS(13, "0.2.0");
 
@@ -41,8 +40,9 @@ public enum Feature {
     }
 
     /**
-     * Returns the feature that introduced a command. A member does not propose the command until the cluster allows that feature,
-     * because an older member would stop at its entry. A new command must therefore name a feature that no release has yet.
+     * Returns the feature that introduced a command. A member does not propose the command until the cluster allows
+     * that feature, because an older member would stop at its entry. A new command must therefore name a feature that
+     * no release has yet.
      */
     public static Feature of(InternalRaftRequest.CommandCase command) {
         return switch (command) {

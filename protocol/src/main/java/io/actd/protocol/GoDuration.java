@@ -29,8 +29,9 @@ public final class GoDuration {
      */
     public static Duration parse(String text) {
         if (text.equals("0") || text.equals("+0") || text.equals("-0")) return Duration.ZERO;
-        if (!WHOLE.matcher(text).matches())
+        if (!WHOLE.matcher(text).matches()) {
             throw new IllegalArgumentException("time: invalid duration \"" + text + "\"");
+        }
         var sum = BigDecimal.ZERO;
         var parts = PART.matcher(text);
         while (parts.find()) {

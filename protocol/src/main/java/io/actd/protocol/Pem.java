@@ -63,11 +63,13 @@ public final class Pem {
      */
     private static String explain(String error) {
         if (error.contains("Empty issuer DN")) {
-            return "a certificate has no issuer, because its CA has no subject, and Java cannot read it. Create a CA with a"
+            return "a certificate has no issuer, because its CA has no subject, and Java cannot read it."
+                    + " Create a CA with a"
                     + " subject (in cert-manager, set spec.commonName), and issue the certificates again from that CA";
         }
         if (error.contains("subject field is empty") || error.contains("Empty subject DN")) {
-            return "a certificate has no subject, and Java cannot read it. Issue it again with a subject, such as a common name";
+            return "a certificate has no subject, and Java cannot read it."
+                    + " Issue it again with a subject, such as a common name";
         }
         return "malformed PEM file: " + error;
     }
@@ -82,8 +84,9 @@ public final class Pem {
             for (var object : objects(file)) {
                 var key = object instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : object;
                 if (key instanceof PrivateKeyInfo info) return new JcaPEMKeyConverter().getPrivateKey(info);
-                if (key instanceof PEMEncryptedKeyPair || key instanceof PKCS8EncryptedPrivateKeyInfo)
+                if (key instanceof PEMEncryptedKeyPair || key instanceof PKCS8EncryptedPrivateKeyInfo) {
                     throw new TlsException(file + ": the private key is encrypted; a key without a password is needed");
+                }
             }
         } catch (IOException e) {
             throw new TlsException(file + ": malformed private key: " + e.getMessage(), e);

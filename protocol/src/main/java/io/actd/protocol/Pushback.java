@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A server's rejection of a call that it has not executed, and that the client should send again later (gRFC A6, "Pushback").
+ * A server's rejection of a call that it has not executed, and that the client should send again later (gRFC A6,
+ * "Pushback").
  *
  * @param millis the time that the server asks the client to wait; 0 if it gave no hint
  */
@@ -24,7 +25,10 @@ public record Pushback(int millis) {
     /** A write that is sent just before its deadline would end with an unknown outcome instead of a rejection. */
     private static final long MIN_ATTEMPT_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** Returns the pushback of {@code too many requests}, or of any error with a hint. A negative or malformed hint forbids a retry. */
+    /**
+     * Returns the pushback of {@code too many requests}, or of any error with a hint. A negative or malformed hint
+     * forbids a retry.
+     */
     public static Optional<Pushback> of(Status status, Metadata trailers) {
         var hint = trailers.get(KEY);
         if (hint == null && EtcdError.TOO_MANY_REQUESTS.text().equals(status.getDescription())) hint = "0";

@@ -32,8 +32,9 @@ public record PutMetadata(@Nullable String ttl, @Nullable String sequential) {
      */
     public PutOptions parse() {
         if (ttl == null && sequential == null) return PutOptions.getDefaultInstance();
-        if (sequential != null && !sequential.equals("true") && !sequential.equals("false"))
+        if (sequential != null && !sequential.equals("true") && !sequential.equals("false")) {
             throw new RequestException(EtcdError.INVALID_SEQUENTIAL);
+        }
         return PutOptions.newBuilder()
                 .setTtlSeconds(ttl == null ? 0 : parseSeconds(ttl))
                 .setSequential("true".equals(sequential))

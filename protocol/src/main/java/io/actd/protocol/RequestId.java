@@ -18,7 +18,8 @@ public record RequestId(long unixMillis, String text) {
 
     /**
      * If a Status request has the {@link #HEADER}, with any value, and the cluster supports request IDs, the storage
-     * version in the response ends with this. etcd ignores unknown metadata, so a client must ask before it relies on IDs.
+     * version in the response ends with this. etcd ignores unknown metadata, so a client must ask before it relies on
+     * IDs.
      */
     public static final String SUPPORTED_SUFFIX = "+" + HEADER;
 
@@ -26,8 +27,8 @@ public record RequestId(long unixMillis, String text) {
      * The end of an error about the time of an ID, in Unix milliseconds.
      *
      * @param nowMillis the clock of the member that received the request
-     * @param usableMillis the time for new IDs until that clock reaches it; later than it only after a clock was set back, or
-     *     IDs from the future were evicted
+     * @param usableMillis the time for new IDs until that clock reaches it; later than it only after a clock was set
+     *     back, or IDs from the future were evicted
      */
     public record ClusterTime(long nowMillis, long usableMillis) {
         private static final Pattern TEXT = Pattern.compile(

@@ -29,8 +29,9 @@ public final class SequentialKeys {
         var suffix = digits(revision, REVISION_DIGITS);
         for (var branch : List.of(named.getSuccessBuilderList(), named.getFailureBuilderList())) {
             var puts = puts(branch);
-            for (int i = 0; i < puts.size(); i++)
+            for (int i = 0; i < puts.size(); i++) {
                 append(puts.get(i), puts.size() == 1 ? suffix : suffix + "-" + digits(i, POSITION_DIGITS));
+            }
         }
         return named.build();
     }

@@ -6,7 +6,10 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Suggests corrections for a mistyped command or flag. Picocli's own miss swapped letters in short words, e.g. {@code gte}. */
+/**
+ * Suggests corrections for a mistyped command or flag. Picocli's own miss swapped letters in short words, e.g.
+ * {@code gte}.
+ */
 public final class Suggestions {
     private static final int MAX_DISTANCE = 2;
 
@@ -20,7 +23,10 @@ public final class Suggestions {
                 : similar.stream().collect(Collectors.joining("\n\t", "\n\nDid you mean this?\n\t", "\n"));
     }
 
-    /** Returns the names that begin with the typed word, or are closest to it and at most two edits away. Dashes do not count. */
+    /**
+     * Returns the names that begin with the typed word, or are closest to it and at most two edits away. Dashes do not
+     * count.
+     */
     public static List<String> similar(String typed, Collection<String> names) {
         var word = withoutDashes(typed).toLowerCase(Locale.ROOT);
         if (word.length() < 2) return List.of();

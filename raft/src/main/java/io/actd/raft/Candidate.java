@@ -96,12 +96,8 @@ final class Candidate extends Role {
 
     @Override
     Role onPersisted() {
-        if (preVote) {
-            return this;
-        }
-        if (state.isSelfVoteDurable()) {
-            votes.putIfAbsent(state.self(), true);
-        }
+        if (preVote) return this;
+        if (state.isSelfVoteDurable()) votes.putIfAbsent(state.self(), true);
         return tallyVotes();
     }
 
@@ -137,16 +133,12 @@ final class Candidate extends Role {
 
     private Role onPreVoteResponse(Message.RequestVoteResponse response) {
         boolean ofThisRound = response.preVote() && (!response.granted() || response.term() == electionTerm());
-        if (ofThisRound) {
-            votes.putIfAbsent(response.from(), response.granted());
-        }
+        if (ofThisRound) votes.putIfAbsent(response.from(), response.granted());
         return tallyVotes();
     }
 
     private Role onVoteResponse(Message.RequestVoteResponse response) {
-        if (response.preVote()) {
-            return this; // belongs to the pre-vote that preceded this election
-        }
+        if (response.preVote()) return this; // belongs to the pre-vote that preceded this election
         if (state.config().preVote() && !response.granted() && !votes.containsKey(response.from())) {
             // A denial usually means a split vote: the voter has voted for itself and was denied by this member.
             // Neither needs to wait for a full election timeout. The next pre-vote round cannot split, so it picks one

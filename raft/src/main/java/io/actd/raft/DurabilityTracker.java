@@ -64,9 +64,7 @@ final class DurabilityTracker {
      */
     void onTruncated(long fromIndex) {
         index = Math.min(index, fromIndex - 1);
-        for (Write write : outstanding) {
-            write.validUpToIndex = Math.min(write.validUpToIndex, fromIndex - 1);
-        }
+        for (Write write : outstanding) write.validUpToIndex = Math.min(write.validUpToIndex, fromIndex - 1);
     }
 
     /** Records that the state machine is durable up to {@code snapshotIndex}, regardless of what the log holds. */
@@ -80,9 +78,7 @@ final class DurabilityTracker {
             Write write = outstanding.removeFirst();
             index = Math.max(index, write.validUpToIndex);
             hardState = write.hardState;
-            if (write.last.equals(last)) {
-                return;
-            }
+            if (write.last.equals(last)) return;
         }
         Invariant.check(false, "persisted-was-requested", last);
     }

@@ -55,10 +55,16 @@ public sealed interface Effect {
      */
     record ReadLog(long peer, long fromIndex, long toIndex, int maxBytes) implements Effect {}
 
-    /** Send a snapshot to this peer: it has lost its store, its log is empty, or it needs entries that are no longer in the WAL. */
+    /**
+     * Send a snapshot to this peer: it has lost its store, its log is empty, or it needs entries that are no longer in
+     * the WAL.
+     */
     record SendSnapshot(long peer) implements Effect {}
 
-    /** Install the received snapshot: the leader's {@link Message.InstallSnapshot} is ahead of the local log or of a lost store. */
+    /**
+     * Install the received snapshot: the leader's {@link Message.InstallSnapshot} is ahead of the local log or of a
+     * lost store.
+     */
     record InstallSnapshot(SnapshotMetadata snapshot, long leader) implements Effect {}
 
     /** The leadership transfer to member {@code to} has succeeded ({@code completed}) or failed. */

@@ -72,15 +72,19 @@ public sealed interface Event {
     /** Transfer leadership to this voter (thesis §3.10); 0 aborts a transfer in progress. */
     record TransferLeadership(long to) implements Event {}
 
-    /** Names the voters that a leader prefers, best first, if it has to hand over by itself: when it loses its store, its quorum or its vote. */
+    /**
+     * Names the voters that a leader prefers, best first, if it has to hand over by itself: when it loses its store,
+     * its quorum or its vote.
+     */
     record SuccessorsRanked(List<Long> voters) implements Event {}
 
     /** The transport lost messages or the connection to this peer. The leader goes back to probing it. */
     record PeerUnreachable(long peer) implements Event {}
 
     /**
-     * The process of this peer has closed all connections, and accepts no new one. If it was the leader, its followers elect another at once.
-     * A wrong report costs nothing unless a majority has it, so the event is ignored without pre-votes.
+     * The process of this peer has closed all connections, and accepts no new one. If it was the leader, its followers
+     * elect another at once. A wrong report costs nothing unless a majority has it, so the event is ignored without
+     * pre-votes.
      *
      * @param campaignsLast whether this member would be a poor leader, so that the other voters should try first
      */
@@ -92,8 +96,9 @@ public sealed interface Event {
     record SnapshotSent(long peer, SnapshotMetadata snapshot, boolean delivered) implements Event {}
 
     /**
-     * The state machine is corrupt, and applies nothing after {@code appliedIndex}. This member keeps its log and its vote, asks the leader for a
-     * snapshot, and leads only until it can hand over. The event is ignored if a later snapshot has been installed since.
+     * The state machine is corrupt, and applies nothing after {@code appliedIndex}. This member keeps its log and its
+     * vote, asks the leader for a snapshot, and leads only until it can hand over. The event is ignored if a later
+     * snapshot has been installed since.
      */
     record StoreLost(long appliedIndex) implements Event {}
 

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * when the leader is silent.
  */
 final class Follower extends Role {
-    /** A forwarded read can take three round trips: one to the leader, the heartbeat round in flight, and its own round. */
+    /**
+     * A forwarded read can take three round trips: one to the leader, the heartbeat round in flight, and its own round.
+     */
     private static final int READ_ELECTION_TIMEOUTS = 2;
 
     /** The time that each voter gets to win after the leader has gone down, before the next one campaigns. */
@@ -36,7 +38,10 @@ final class Follower extends Role {
     /** The leader is gone or silent, and {@link #elapsedTicks} was set for this member's turn to campaign. */
     private boolean leaderDown;
 
-    /** The last pre-vote request since the leader's last message. Its sender may have noticed earlier that the leader is down. */
+    /**
+     * The last pre-vote request since the leader's last message. Its sender may have noticed earlier that the leader is
+     * down.
+     */
     private Message.@Nullable RequestVote ignoredPreVote;
 
     Follower(RaftState state, long leader, long transferTo) {
@@ -51,15 +56,11 @@ final class Follower extends Role {
     Role tick() {
         elapsedTicks++;
         reads.tick(READ_ELECTION_TIMEOUTS * state.config().electionTicks(), this::dropRead);
-        if (leader != 0 && !hasCurrentLeader() && state.config().preVote()) {
-            return onLeaderDown(false);
-        }
+        if (leader != 0 && !hasCurrentLeader() && state.config().preVote()) return onLeaderDown(false);
         // A member without a store lets the others campaign first. It must campaign too, because its log may be the
         // longest. Without pre-votes it cannot wait, because each of their attempts would restart its timer.
         boolean waits = state.isStoreLost() && state.config().preVote();
-        if (elapsedTicks < electionTimeoutTicks + (waits ? state.config().electionTicks() : 0)) {
-            return this;
-        }
+        if (elapsedTicks < electionTimeoutTicks + (waits ? state.config().electionTicks() : 0)) return this;
         Role next = campaign(); // §5.2: an election timeout without communication means there is no viable leader
         if (next == this) { // a learner, or a conf change or snapshot is still being applied
             reportTransferResult(false);
@@ -109,9 +110,7 @@ final class Follower extends Role {
             }
             case Message.ReadIndexResponse response -> {
                 Long readId = reads.complete(response.readId());
-                if (readId != null) {
-                    state.releaseRead(new Effect.ReadReady(readId, response.readIndex()));
-                }
+                if (readId != null) state.releaseRead(new Effect.ReadReady(readId, response.readIndex()));
             }
             // Meant for a candidate or a leader. The sender of a proposal or a read still believes that this member is
             // the leader; the request is retried.
@@ -182,9 +181,7 @@ final class Follower extends Role {
      */
     private void checkNoConflictWithCommitted(EntryId ofLeader) {
         long committed = state.commitIndex();
-        if (ofLeader.index() > committed || !state.log().hasTermAt(committed)) {
-            return;
-        }
+        if (ofLeader.index() > committed || !state.log().hasTermAt(committed)) return;
         long committedTerm = state.log().termAt(committed); // 0 in a store from etcd 3.4, which records no term
         if (committedTerm > 0 && ofLeader.term() > committedTerm) {
             throw new LogRollbackException("the other members were rolled back to an earlier state: the leader has"
@@ -226,9 +223,7 @@ final class Follower extends Role {
     private AppendEntries skipCommitted(AppendEntries request) {
         List<Entry> entries = request.entries();
         long skipped = state.commitIndex() - request.previous().index();
-        if (skipped <= 0 || skipped >= entries.size()) {
-            return request;
-        }
+        if (skipped <= 0 || skipped >= entries.size()) return request;
         EntryId previous = entries.get((int) skipped - 1).id();
         List<Entry> rest = entries.subList((int) skipped, entries.size());
         return new AppendEntries(request.from(), request.to(), request.term(), previous, rest, request.leaderCommit());
@@ -244,14 +239,10 @@ final class Follower extends Role {
                 && state.log().matches(entries.get(skipped).id())) {
             skipped++;
         }
-        if (skipped == entries.size()) {
-            return false; // a delayed message must not truncate later entries
-        }
+        if (skipped == entries.size()) return false; // a delayed message must not truncate later entries
         List<Entry> missing = entries.subList(skipped, entries.size());
         long from = missing.get(0).index();
-        if (from <= state.log().lastIndex()) {
-            state.truncateFrom(from);
-        }
+        if (from <= state.log().lastIndex()) state.truncateFrom(from);
         state.append(missing);
         return true;
     }
@@ -273,9 +264,7 @@ final class Follower extends Role {
     }
 
     private void commitTo(long index) {
-        if (index > state.commitIndex()) {
-            state.commitTo(index);
-        }
+        if (index > state.commitIndex()) state.commitTo(index);
     }
 
     /** Handles an InstallSnapshot RPC as its receiver (§7). */
@@ -285,8 +274,9 @@ final class Follower extends Role {
         if (state.needs(snapshot)) {
             // The snapshot is acknowledged once it is installed. Until then, a repeated request gets the old position
             // as its response, which tells the leader to keep waiting.
-            if (!state.install(snapshot, request.from()) && !state.wasAbandoned(snapshot))
+            if (!state.install(snapshot, request.from()) && !state.wasAbandoned(snapshot)) {
                 acknowledgeDurable(request.from(), state.commitIndex());
+            }
             return;
         }
         // The log already covers the snapshot, which therefore only advances the commit index.
@@ -296,22 +286,16 @@ final class Follower extends Role {
 
     @Override
     void onSnapshotInstalled() {
-        if (leader != 0) {
-            acknowledgeDurable(leader, state.commitIndex());
-        }
+        if (leader != 0) acknowledgeDurable(leader, state.commitIndex());
     }
 
     @Override
     void propose(Entry.Type type, List<Payload> payloads) {
         boolean removed =
                 !state.membership().voters().isEmpty() && !state.membership().contains(state.self());
-        if (removed) {
-            drop(DropReason.NOT_A_MEMBER, payloads);
-        } else if (leader == 0) {
-            drop(DropReason.NO_LEADER, payloads);
-        } else {
-            state.send(new Message.ForwardedProposal(state.self(), leader, state.currentTerm(), type, payloads));
-        }
+        if (removed) drop(DropReason.NOT_A_MEMBER, payloads);
+        else if (leader == 0) drop(DropReason.NO_LEADER, payloads);
+        else state.send(new Message.ForwardedProposal(state.self(), leader, state.currentTerm(), type, payloads));
     }
 
     @Override

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader role (§5.3, §8): accepts proposals, replicates the log, advances the commit index and confirms reads. */
 final class Leader extends Role {
-    /** A transfer continues for up to this many election timeouts while its target catches up, for example over a narrow link. */
+    /**
+     * A transfer continues for up to this many election timeouts while its target catches up, for example over a narrow
+     * link.
+     */
     private static final int MAX_TRANSFER_TIMEOUTS = 4;
 
     final Replication replication;
@@ -38,16 +41,16 @@ final class Leader extends Role {
     private int transferDeadlineTicks;
 
     /**
-     * Proposals received while {@link #isHandingOver}. If a transfer fails, this leader appends them. Otherwise
-     * they are in no log, which their proposers detect when an entry of the next term is applied.
+     * Proposals received while {@link #isHandingOver}. If a transfer fails, this leader appends them. Otherwise they
+     * are in no log, which their proposers detect when an entry of the next term is applied.
      */
     private final List<Message.ForwardedProposal> deferredProposals = new ArrayList<>();
 
     private long deferredBytes;
 
     /**
-     * Positive once this leader is removed or demoted. From then on it only spreads the commit index and prompts a successor
-     * (thesis §4.2.2).
+     * Positive once this leader is removed or demoted. From then on it only spreads the commit index and prompts a
+     * successor (thesis §4.2.2).
      */
     private int ticksSinceRemoval;
 
@@ -80,9 +83,7 @@ final class Leader extends Role {
     @Override
     Role tick() {
         replication.tick();
-        if (isRemoved()) {
-            return stepDownAfterRemoval();
-        }
+        if (isRemoved()) return stepDownAfterRemoval();
         if (++ticksSinceElection >= state.config().electionTicks()
                 && state.config().checkQuorum()
                 && !replication.isQuorumActive()) {
@@ -121,9 +122,7 @@ final class Leader extends Role {
             }
             case Message.RequestVote request -> handleVoteRequest(request);
             case Message.ForwardedProposal forwarded -> {
-                if (state.membership().contains(forwarded.from())) {
-                    onProposal(forwarded);
-                }
+                if (state.membership().contains(forwarded.from())) onProposal(forwarded);
             }
             case Message.ReadIndexRequest request ->
                 onReadRequest(new ReadIndexQueue.Read(request.from(), request.readId()));
@@ -169,9 +168,7 @@ final class Leader extends Role {
      * by counting replicas; older entries are committed along with them.
      */
     private void advanceCommit() {
-        if (isRemoved()) {
-            return; // the next leader commits the remaining entries
-        }
+        if (isRemoved()) return; // the next leader commits the remaining entries
         long index = stopBeforeOwnRemoval(replication.majorityIndex());
         boolean advanced = index > state.commitIndex() && state.log().termAt(index) == state.currentTerm();
         if (advanced) {
@@ -182,9 +179,7 @@ final class Leader extends Role {
             broadcastCommitIndex = state.publishableCommitIndex();
             replication.sendAll(true);
         }
-        if (advanced) {
-            continueReads();
-        }
+        if (advanced) continueReads();
     }
 
     /**
@@ -196,9 +191,7 @@ final class Leader extends Role {
      */
     private long stopBeforeOwnRemoval(long majorityIndex) {
         long removalIndex = state.ownRemovalFromPair();
-        if (removalIndex == 0 || majorityIndex < removalIndex) {
-            return majorityIndex;
-        }
+        if (removalIndex == 0 || majorityIndex < removalIndex) return majorityIndex;
         transferLeadership(replication.mostAdvancedVoter(state.self()));
         return removalIndex - 1;
     }
@@ -229,9 +222,7 @@ final class Leader extends Role {
 
     private @Nullable DropReason accept(Message.ForwardedProposal proposal) {
         Entry.Type type = proposal.type();
-        if (!state.membership().contains(state.self())) {
-            return DropReason.NOT_A_MEMBER;
-        }
+        if (!state.membership().contains(state.self())) return DropReason.NOT_A_MEMBER;
         // Thesis §4.1: one change at a time. An entry of this term must be committed first, or the previous leader's
         // change could be committed by a majority that does not overlap with this leader's.
         if (type == Entry.Type.CONF_CHANGE
@@ -239,16 +230,12 @@ final class Leader extends Role {
             return DropReason.CONF_CHANGE_PENDING;
         }
         long bytes = 0;
-        for (Payload payload : proposal.payloads()) {
-            bytes += Entry.sizeBytes(payload);
-        }
+        for (Payload payload : proposal.payloads()) bytes += Entry.sizeBytes(payload);
         // The first proposal always fits, however large.
         long pendingBytes = uncommittedBytes + deferredBytes;
         boolean overLimit =
                 pendingBytes > 0 && pendingBytes + bytes > state.config().maxUncommittedBytes();
-        if (overLimit || state.isLogFull()) {
-            return DropReason.LOG_FULL;
-        }
+        if (overLimit || state.isLogFull()) return DropReason.LOG_FULL;
         if (isHandingOver()) {
             deferredProposals.add(proposal);
             deferredBytes += bytes;
@@ -318,9 +305,7 @@ final class Leader extends Role {
                 long readIndex = reads.readIndex();
                 reads.finish().forEach(read -> releaseRead(read, readIndex));
             }
-            if (!reads.mayStart() || !hasCommittedInOwnTerm()) {
-                return;
-            }
+            if (!reads.mayStart() || !hasCommittedInOwnTerm()) return;
             long round = reads.start(state.commitIndex());
             if (!state.membership().isLoneVoter(state.self())) {
                 replication.heartbeatVoters(round);
@@ -342,12 +327,8 @@ final class Leader extends Role {
 
     @Override
     void transferLeadership(long to) {
-        if (to == transferTo) {
-            return;
-        }
-        if (transferTo != 0) {
-            abortTransfer();
-        }
+        if (to == transferTo) return;
+        if (transferTo != 0) abortTransfer();
         if (to == state.self()) {
             state.report(new Effect.TransferEnded(to, true));
         } else if (to != 0
@@ -386,15 +367,9 @@ final class Leader extends Role {
 
     @Override
     Role onMembershipChanged() {
-        if (isRemoved()) {
-            return this;
-        }
-        if (transferTo != 0 && (!state.isVoter() || !state.membership().isVoter(transferTo))) {
-            abortTransfer();
-        }
-        if (!state.isVoter()) {
-            return stepDownAfterRemoval();
-        }
+        if (isRemoved()) return this;
+        if (transferTo != 0 && (!state.isVoter() || !state.membership().isVoter(transferTo))) abortTransfer();
+        if (!state.isVoter()) return stepDownAfterRemoval();
         replication.onMembershipChanged();
         advanceCommit(); // the new majority may already have more entries
         continueReads();
@@ -410,9 +385,7 @@ final class Leader extends Role {
      */
     private Role stepDownWithoutQuorum() {
         long next = transferTo != 0 ? transferTo : replication.mostAdvancedVoter(state.self());
-        if (next != 0) {
-            state.send(new Message.TimeoutNow(state.self(), next, state.currentTerm()));
-        }
+        if (next != 0) state.send(new Message.TimeoutNow(state.self(), next, state.currentTerm()));
         return follow(0);
     }
 

@@ -1,8 +1,8 @@
 package io.actd.raft;
 
 /**
- * Thrown when this member may have lost state that it acknowledged to its peers: its WAL is corrupt, is older than
- * what it acknowledged, or belongs to another disk. It must not rejoin the cluster with this disk (ADR 8).
+ * Thrown when this member may have lost state that it acknowledged to its peers: its WAL is corrupt, is older than what
+ * it acknowledged, or belongs to another disk. It must not rejoin the cluster with this disk (ADR 8).
  */
 public class LogRollbackException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -23,7 +23,8 @@ public sealed interface Message {
      * @param preVote whether this is a pre-vote, which changes neither term nor vote
      * @param leadershipTransfer whether the leader requested the election, which overrides leader stickiness (thesis
      *     §4.2.3)
-     * @param committed the last entry that the sender knows to be committed, from which a member without a leader learns of a conf change
+     * @param committed the last entry that the sender knows to be committed, from which a member without a leader
+     *     learns of a conf change
      */
     record RequestVote(
             long from, long to, long term, EntryId last, boolean preVote, boolean leadershipTransfer, EntryId committed)
@@ -66,7 +67,8 @@ public sealed interface Message {
     /**
      * Response to {@link Heartbeat}; echoes its read round.
      *
-     * @param neededSnapshotIndex the lowest index of a snapshot that can replace the sender's lost store; 0 if it needs none
+     * @param neededSnapshotIndex the lowest index of a snapshot that can replace the sender's lost store; 0 if it needs
+     *     none
      */
     record HeartbeatResponse(long from, long to, long term, long readRound, long neededSnapshotIndex)
             implements Message {}

@@ -13,52 +13,52 @@ import org.jspecify.annotations.Nullable;
  *     rejected, unreachable               failed, timed out
  * </pre>
  *
- * <p>An acknowledgement at or above the snapshot index moves the peer from Snapshot to Replicate. A peer that has only lost its store
- * gets its snapshot in any state, because the majority may need its log meanwhile.
+ * <p>An acknowledgement at or above the snapshot index moves the peer from Snapshot to Replicate. A peer that has only
+ * lost its store gets its snapshot in any state, because the majority may need its log meanwhile.
  */
 final class Progress {
     sealed interface State {}
 
-/**
- * The match point is unknown, so one message is sent at a time (§5.3).
- *
- * @param paused whether the next probe must wait for a response to the last one, or to a heartbeat
- */
-record Probe(boolean paused, ProbeEntries entries) implements State {}
+    /**
+     * The match point is unknown, so one message is sent at a time (§5.3).
+     *
+     * @param paused whether the next probe must wait for a response to the last one, or to a heartbeat
+     */
+    record Probe(boolean paused, ProbeEntries entries) implements State {}
 
-/** The logs match, so appends are pipelined within the in-flight window. */
-record Replicate() implements State {}
+    /** The logs match, so appends are pipelined within the in-flight window. */
+    record Replicate() implements State {}
 
-/**
- * The entries that the peer needs are gone, so it gets a snapshot (§7).
- *
- * @param fromIndex the log's start index when the snapshot was requested; the snapshot is at least that new
- */
-record Snapshot(long fromIndex) implements State {}
+    /**
+     * The entries that the peer needs are gone, so it gets a snapshot (§7).
+     *
+     * @param fromIndex the log's start index when the snapshot was requested; the snapshot is at least that new
+     */
+    record Snapshot(long fromIndex) implements State {}
 
-/** What is known about the entries of the last probe, which end at {@link #lastSent()}. */
-enum ProbeEntries {
-NONE,
-/** They may still be on their way. */
-SENT,
-/** An empty append has followed them, which the peer rejects if they were lost. */
-FOLLOWED
-}
+    /** What is known about the entries of the last probe, which end at {@link #lastSent()}. */
+    enum ProbeEntries {
+        NONE,
+        /** They may still be on their way. */
+        SENT,
+        /** An empty append has followed them, which the peer rejects if they were lost. */
+        FOLLOWED
+    }
 
-/** The transfer of a snapshot to the peer. */
-private sealed interface Transfer {}
+    /** The transfer of a snapshot to the peer. */
+    private sealed interface Transfer {}
 
-private record Idle() implements Transfer {}
+    private record Idle() implements Transfer {}
 
-private record Sending() implements Transfer {}
+    private record Sending() implements Transfer {}
 
-/** The peer has the snapshot, and has not responded to the request to install it for {@code ticks}. */
-private record Delivered(SnapshotMetadata snapshot, int ticks) implements Transfer {}
+    /** The peer has the snapshot, and has not responded to the request to install it for {@code ticks}. */
+    private record Delivered(SnapshotMetadata snapshot, int ticks) implements Transfer {}
 
-private final InflightWindow window;
-private final int electionTicks;
-private State state = new Probe(false, ProbeEntries.NONE);
-private Transfer transfer = new Idle();
+    private final InflightWindow window;
+    private final int electionTicks;
+    private State state = new Probe(false, ProbeEntries.NONE);
+    private Transfer transfer = new Idle();
 
     /** [volatile] highest index known to be durable on the peer, monotonic (Figure 2). */
     private long matchIndex;
@@ -69,8 +69,6 @@ private Transfer transfer = new Idle();
     /** The last entry sent, which in Replicate is just before {@link #nextIndex}. It may no longer be in memory. */
     private EntryId lastSent = EntryId.ZERO;
 
-    
-
     /** Entries for this peer are being read from disk. */
     private boolean reading;
 
@@ -80,12 +78,8 @@ private Transfer transfer = new Idle();
     /** [volatile] the commit index in the last append message sent. */
     private long sentCommitIndex;
 
-    
-
     /** Ticks since the peer's last response (thesis §6.2). A peer that has never responded counts as long silent. */
     private long silentTicks = Integer.MAX_VALUE;
-
-    
 
     /** From the peer's last {@link Message.HeartbeatResponse}; -1 before the first. */
     private long neededSnapshotIndex = -1;
@@ -103,7 +97,9 @@ private Transfer transfer = new Idle();
         window.resize(maxBytes);
     }
 
-    State state() { return state; }
+    State state() {
+        return state;
+    }
 
     long matchIndex() {
         return matchIndex;
@@ -115,7 +111,8 @@ private Transfer transfer = new Idle();
 
     @Nullable
     SnapshotMetadata delivered() {
-        return transfer instanceof Delivered delivered ? delivered.snapshot() : null; }
+        return transfer instanceof Delivered delivered ? delivered.snapshot() : null;
+    }
 
     /** Returns true if the peer has responded within the election timeout. */
     boolean recentlyActive() {
@@ -138,10 +135,10 @@ private Transfer transfer = new Idle();
     /** Returns true if entries may be sent now. */
     boolean maySend() {
         return switch (state) {
-case Probe probe -> !probe.paused();
-case Replicate() -> !window.isFull();
-case Snapshot snapshot -> false;
-};
+            case Probe probe -> !probe.paused();
+            case Replicate() -> !window.isFull();
+            case Snapshot snapshot -> false;
+        };
     }
 
     long sentCommitIndex() {
@@ -156,23 +153,23 @@ case Snapshot snapshot -> false;
     /** Records that an append with these entries, possibly none, was sent. */
     void onSent(List<Entry> entries, long commitIndex) {
         sentCommitIndex = commitIndex;
-        if (probeHasEntries()) { state = new Probe(true, ProbeEntries.FOLLOWED); } else if (state instanceof Probe) {
-state = new Probe(true, entries.isEmpty() ? ProbeEntries.NONE : ProbeEntries.SENT); }
-        if (entries.isEmpty()) {
-            return;
+        if (probeHasEntries()) {
+            state = new Probe(true, ProbeEntries.FOLLOWED);
+        } else if (state instanceof Probe) {
+            state = new Probe(true, entries.isEmpty() ? ProbeEntries.NONE : ProbeEntries.SENT);
         }
+        if (entries.isEmpty()) return;
         lastSent = entries.getLast().id();
-        if (state instanceof Replicate) {
-            nextIndex = lastSent.index() + 1;
-        }
+        if (state instanceof Replicate) nextIndex = lastSent.index() + 1;
         long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.sizeBytes();
-        }
+        for (Entry entry : entries) bytes += entry.sizeBytes();
         window.add(lastSent.index(), bytes);
     }
 
-    /** Returns true if the next probe must be an empty append after {@link #lastSent}, which the peer rejects if the entries were lost. */
+    /**
+     * Returns true if the next probe must be an empty append after {@link #lastSent}, which the peer rejects if the
+     * entries were lost.
+     */
     boolean probeHasEntries() {
         return state instanceof Probe probe && probe.entries() != ProbeEntries.NONE;
     }
@@ -180,12 +177,16 @@ state = new Probe(true, entries.isEmpty() ? ProbeEntries.NONE : ProbeEntries.SEN
     /** Records that the messages in flight may have been lost. */
     void onUnreachable() {
         switch (state) {
-case Probe probe -> restartProbe(probe.paused());
-case Replicate() -> becomeProbe(false);
-case Snapshot snapshot -> {}
-} }
+            case Probe probe -> restartProbe(probe.paused());
+            case Replicate() -> becomeProbe(false);
+            case Snapshot snapshot -> {}
+        }
+    }
 
-private void restartProbe(boolean paused) { state = new Probe(paused, ProbeEntries.NONE); window.clear(); }
+    private void restartProbe(boolean paused) {
+        state = new Probe(paused, ProbeEntries.NONE);
+        window.clear();
+    }
 
     /** Returns false if a disk read for this peer is already in progress. */
     boolean beginReading() {
@@ -199,13 +200,17 @@ private void restartProbe(boolean paused) { state = new Probe(paused, ProbeEntri
         retainedInWal = found;
     }
 
-    /** Returns true unless the entries that the peer needs are known to be in the WAL, or in memory, which has those after {@code logStartIndex}. */
+    /**
+     * Returns true unless the entries that the peer needs are known to be in the WAL, or in memory, which has those
+     * after {@code logStartIndex}.
+     */
     boolean mayNeedSnapshot(long logStartIndex) {
         return state instanceof Snapshot || (matchIndex < logStartIndex && !retainedInWal);
     }
 
     /** Allows more appends after the peer has responded to a heartbeat. The last probe may have been lost. */
-    void resume() { if (state instanceof Probe probe) state = new Probe(false, probe.entries());
+    void resume() {
+        if (state instanceof Probe probe) state = new Probe(false, probe.entries());
         window.onHeartbeatResponse();
     }
 
@@ -220,11 +225,11 @@ private void restartProbe(boolean paused) { state = new Probe(paused, ProbeEntri
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         if (matchIndex + 1 >= firstIndex) catchingUp = false;
         switch (state) {
-case Probe probe -> becomeReplicate();
-case Replicate() -> window.acknowledge(index);
-case Snapshot snapshot -> {
-var delivered = delivered();
-if (delivered != null) transfer = new Delivered(delivered, 0); // the peer is still loading it
+            case Probe probe -> becomeReplicate();
+            case Replicate() -> window.acknowledge(index);
+            case Snapshot snapshot -> {
+                var delivered = delivered();
+                if (delivered != null) transfer = new Delivered(delivered, 0); // the peer is still loading it
                 if (matchIndex + 1 >= firstIndex || (delivered != null && matchIndex >= delivered.index())) {
                     becomeReplicate();
                 }
@@ -235,7 +240,8 @@ if (delivered != null) transfer = new Delivered(delivered, 0); // the peer is st
     private void becomeReplicate() {
         forgetNeedlessDelivery();
         // If the entries of the probe were lost, the peer rejects the next append.
-        nextIndex = Math.max(matchIndex, probeHasEntries() ? lastSent.index() : 0) + 1; state = new Replicate();
+        nextIndex = Math.max(matchIndex, probeHasEntries() ? lastSent.index() : 0) + 1;
+        state = new Replicate();
         window.acknowledge(matchIndex);
     }
 
@@ -247,28 +253,47 @@ if (delivered != null) transfer = new Delivered(delivered, 0); // the peer is st
      * @return false if the rejection is stale
      */
     boolean onRejected(long rejectedIndex, long maxMatchIndex) {
-        if (state instanceof Replicate && rejectedIndex > matchIndex) { becomeProbe(false); return true; }
-if (!(state instanceof Probe probe)) return false;
-boolean wasLost = probe.entries() == ProbeEntries.FOLLOWED && rejectedIndex == lastSent.index();
-if (nextIndex - 1 != rejectedIndex && !wasLost) return false;
-nextIndex = Math.max(Math.min(wasLost ? nextIndex : rejectedIndex, maxMatchIndex + 1), matchIndex + 1);
-restartProbe(false);
-return true;
-}
+        if (state instanceof Replicate && rejectedIndex > matchIndex) {
+            becomeProbe(false);
+            return true;
+        }
+        if (!(state instanceof Probe probe)) return false;
+        boolean wasLost = probe.entries() == ProbeEntries.FOLLOWED && rejectedIndex == lastSent.index();
+        if (nextIndex - 1 != rejectedIndex && !wasLost) return false;
+        nextIndex = Math.max(Math.min(wasLost ? nextIndex : rejectedIndex, maxMatchIndex + 1), matchIndex + 1);
+        restartProbe(false);
+        return true;
+    }
 
-/** Goes back to the last index known to match, because messages may have been lost. */
-private void becomeProbe(boolean paused) { forgetNeedlessDelivery(); restartProbe(paused); nextIndex = matchIndex + 1; }
+    /** Goes back to the last index known to match, because messages may have been lost. */
+    private void becomeProbe(boolean paused) {
+        forgetNeedlessDelivery();
+        restartProbe(paused);
+        nextIndex = matchIndex + 1;
+    }
 
-/** Goes back to the last index known to match, and waits for a heartbeat response before probing. */
-void becomePausedProbe() { becomeProbe(true); }
+    /** Goes back to the last index known to match, and waits for a heartbeat response before probing. */
+    void becomePausedProbe() {
+        becomeProbe(true);
+    }
 
-private void forgetNeedlessDelivery() { if (transfer instanceof Delivered && !hasLostStore()) transfer = new Idle(); }
+    private void forgetNeedlessDelivery() {
+        if (transfer instanceof Delivered && !hasLostStore()) transfer = new Idle();
+    }
 
-void becomeSnapshot(long logStartIndex) { state = new Snapshot(logStartIndex); window.clear(); }
+    void becomeSnapshot(long logStartIndex) {
+        state = new Snapshot(logStartIndex);
+        window.clear();
+    }
 
-void onSnapshotStarted() { transfer = new Sending(); }
+    void onSnapshotStarted() {
+        transfer = new Sending();
+    }
 
-    /** Records that no snapshot is on its way any more. If the peer needs one, another is sent after its next heartbeat response. */
+    /**
+     * Records that no snapshot is on its way any more. If the peer needs one, another is sent after its next heartbeat
+     * response.
+     */
     void endSnapshot() {
         transfer = new Idle();
         if (state instanceof Snapshot) becomePausedProbe();
@@ -277,8 +302,8 @@ void onSnapshotStarted() { transfer = new Sending(); }
     void onSnapshotNeeded(long index) {
         neededSnapshotIndex = index;
         var delivered = delivered();
-if (state instanceof Snapshot || delivered == null) return;
-if (index == 0 || index > delivered.index()) endSnapshot();
+        if (state instanceof Snapshot || delivered == null) return;
+        if (index == 0 || index > delivered.index()) endSnapshot();
     }
 
     boolean hasLostStore() {
@@ -300,20 +325,23 @@ if (index == 0 || index > delivered.index()) endSnapshot();
     }
 
     /**
-     * Returns the index after which the peer still needs the entries; {@link Long#MAX_VALUE} if it is inactive. A peer that is catching up
-     * after a snapshot may be inactive, because it would otherwise need a second one.
+     * Returns the index after which the peer still needs the entries; {@link Long#MAX_VALUE} if it is inactive. A peer
+     * that is catching up after a snapshot may be inactive, because it would otherwise need a second one.
      */
     long retainAfterIndex() {
         if (state instanceof Snapshot(long fromIndex)) return fromIndex;
         return !isInactive() || catchingUp ? matchIndex : Long.MAX_VALUE;
     }
 
-    void onDelivered(SnapshotMetadata snapshot) { transfer = new Delivered(snapshot, 0); catchingUp = true; }
+    void onDelivered(SnapshotMetadata snapshot) {
+        transfer = new Delivered(snapshot, 0);
+        catchingUp = true;
+    }
 
     /** Advances one tick. Returns true if a delivered snapshot has been unacknowledged for {@code timeoutTicks}. */
     boolean tickInstallTimeout(int timeoutTicks) {
         if (!(transfer instanceof Delivered(var snapshot, int ticks))) return false;
-transfer = new Delivered(snapshot, ticks + 1);
-return ticks + 1 >= timeoutTicks;
+        transfer = new Delivered(snapshot, ticks + 1);
+        return ticks + 1 >= timeoutTicks;
     }
 }

@@ -48,9 +48,7 @@ public final class Raft {
             }
             case Event.Applied applied -> state.onApplied(applied.index());
             case Event.MembershipApplied applied -> {
-                if (state.applyMembership(applied.index(), applied.membership())) {
-                    become(role.onMembershipChanged());
-                }
+                if (state.applyMembership(applied.index(), applied.membership())) become(role.onMembershipChanged());
             }
             case Event.Compact compact -> {
                 saveCommit =
@@ -101,9 +99,7 @@ public final class Raft {
     private void becomeAndReconsiderPreVote(Supplier<Role> step) {
         RequestVote ignored = role.ignoredPreVote();
         become(step.get());
-        if (ignored != null && role.leader() == 0) {
-            receive(ignored);
-        }
+        if (ignored != null && role.leader() == 0) receive(ignored);
     }
 
     private void become(Role next) {
@@ -117,17 +113,11 @@ public final class Raft {
      * Applies the term rule (§5.1), which is the same for all messages and roles. Then the role handles the message.
      */
     private void receive(Message message) {
-        if (message.to() != state.self()) {
-            return;
-        }
-        if (message instanceof RequestVote request && isOvertakenCandidate(request)) {
-            state.postponeCampaign();
-        }
+        if (message.to() != state.self()) return;
+        if (message instanceof RequestVote request && isOvertakenCandidate(request)) state.postponeCampaign();
         if (message.term() > state.currentTerm()) {
             if (message instanceof RequestVote request && !request.leadershipTransfer() && role.hasCurrentLeader()) {
-                if (role instanceof Follower follower && request.preVote()) {
-                    follower.onPreVoteIgnored(request);
-                }
+                if (role instanceof Follower follower && request.preVote()) follower.onPreVoteIgnored(request);
                 return; // §6, thesis §4.2.3: a member with a current leader neither votes nor adopts the term
             }
             if (!carriesFutureTerm(message)) {
@@ -144,9 +134,10 @@ public final class Raft {
     }
 
     /**
-     * Returns true if only this member's own elections keep it from voting for the candidate. Without pre-vote, a member with
-     * an outdated membership raises its term at every timeout, and does not tell the voters that it does not know. Such a voter
-     * learns the term from the denial, but would find a later one at its next attempt unless this member waits.
+     * Returns true if only this member's own elections keep it from voting for the candidate. Without pre-vote, a
+     * member with an outdated membership raises its term at every timeout, and does not tell the voters that it does
+     * not know. Such a voter learns the term from the denial, but would find a later one at its next attempt unless
+     * this member waits.
      */
     private boolean isOvertakenCandidate(RequestVote request) {
         return !state.config().preVote()
@@ -156,8 +147,8 @@ public final class Raft {
     }
 
     /**
-     * Commits a conf change that the sender of a vote message knows to be committed. Otherwise a learner that is unaware of
-     * its promotion could deny every vote for its longer log, and never campaign itself.
+     * Commits a conf change that the sender of a vote message knows to be committed. Otherwise a learner that is
+     * unaware of its promotion could deny every vote for its longer log, and never campaign itself.
      */
     private void learnCommittedChange(Message message) {
         EntryId committed =
@@ -166,9 +157,7 @@ public final class Raft {
                     case RequestVoteResponse response -> response.committed();
                     default -> EntryId.ZERO;
                 };
-        if (committed.index() <= state.commitIndex() || role instanceof Leader) {
-            return;
-        }
+        if (committed.index() <= state.commitIndex() || role instanceof Leader) return;
         // §5.3: an earlier entry of the same term precedes the committed one in the log of that term's leader.
         EntryId held = state.log().lastNotAfter(committed.index(), committed.term());
         if (held.term() != committed.term() || !state.log().hasConfChangeBetween(state.commitIndex(), held.index())) {

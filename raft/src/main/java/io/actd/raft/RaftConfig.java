@@ -6,8 +6,8 @@ import java.util.function.ToLongFunction;
  * Settings of the Raft core for one member. A tick is one heartbeat interval.
  *
  * @param self this member's id, not 0
- * @param electionTicks base election timeout in ticks, at least 2; the actual timeout is drawn from
- *     [electionTicks, 1.7 × electionTicks), except that with pre-votes the followers of a leader campaign in turn
+ * @param electionTicks base election timeout in ticks, at least 2; the actual timeout is drawn from [electionTicks, 1.7
+ *     × electionTicks), except that with pre-votes the followers of a leader campaign in turn
  * @param preVote whether to run a pre-vote before each election (thesis §9.6)
  * @param checkQuorum whether a leader steps down after an election timeout without contact to a majority (thesis §6.2)
  * @param maxInflightMessages limit on unacknowledged appends per peer since its last heartbeat response

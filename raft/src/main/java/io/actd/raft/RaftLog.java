@@ -77,9 +77,7 @@ final class RaftLog {
         for (Entry entry : newEntries) {
             Invariant.check(entry.index() == last.index() + 1, "log-without-gap", entry.index(), last.index());
             Invariant.check(entry.term() >= last.term(), "log-terms-monotonic", entry.term(), last.term());
-            if (entry.type() == Entry.Type.CONF_CHANGE) {
-                confChanges.addLast(entry.index());
-            }
+            if (entry.type() == Entry.Type.CONF_CHANGE) confChanges.addLast(entry.index());
             entries.add(entry);
             sizeBytes += entry.sizeBytes();
             last = entry.id();
@@ -90,24 +88,18 @@ final class RaftLog {
     void truncateFrom(long index) {
         sizeBytes -= sizeBytes(index, lastIndex());
         entries.subList((int) (index - firstIndex()), entries.size()).clear();
-        while (!confChanges.isEmpty() && confChanges.getLast() >= index) {
-            confChanges.removeLast();
-        }
+        while (!confChanges.isEmpty() && confChanges.getLast() >= index) confChanges.removeLast();
     }
 
     /** Removes the entries up to {@code index}; does nothing if they are already gone. */
     void compactTo(long index) {
-        if (index <= start.index()) {
-            return;
-        }
+        if (index <= start.index()) return;
         EntryId newStart = new EntryId(termAt(index), index);
         rememberTermEnds(newStart);
         sizeBytes -= sizeBytes(firstIndex(), index);
         entries.subList(0, (int) (index - start.index())).clear();
         start = newStart;
-        while (!confChanges.isEmpty() && confChanges.getFirst() <= index) {
-            confChanges.removeFirst();
-        }
+        while (!confChanges.isEmpty() && confChanges.getFirst() <= index) confChanges.removeFirst();
     }
 
     private void rememberTermEnds(EntryId newStart) {
@@ -115,9 +107,7 @@ final class RaftLog {
             end = lastNotAfter(end.index(), end.term() - 1);
             termEnds.put(end.term(), end.index());
         }
-        while (termEnds.size() > MAX_TERM_ENDS) {
-            termEnds.pollFirstEntry();
-        }
+        while (termEnds.size() > MAX_TERM_ENDS) termEnds.pollFirstEntry();
     }
 
     /** Discards the whole log, which then continues after {@code snapshot} (§7). */
@@ -140,9 +130,7 @@ final class RaftLog {
         long to = from - 1;
         while (to < lastIndex()) {
             bytes += at(to + 1).sizeBytes();
-            if (bytes > maxBytes && to >= from) {
-                break;
-            }
+            if (bytes > maxBytes && to >= from) break;
             to++;
         }
         return to < from ? List.of() : slice(from, to);
@@ -154,9 +142,7 @@ final class RaftLog {
     long startOfLast(long maxBytes, long to) {
         long bytes = sizeBytes - sizeBytes(to + 1, lastIndex());
         long before = start.index();
-        while (bytes > maxBytes) {
-            bytes -= at(++before).sizeBytes();
-        }
+        while (bytes > maxBytes) bytes -= at(++before).sizeBytes();
         return before;
     }
 
@@ -168,9 +154,7 @@ final class RaftLog {
     /** Returns the size of the entries {@code from..to}, both included. */
     long sizeBytes(long from, long to) {
         long bytes = 0;
-        for (long index = from; index <= to; index++) {
-            bytes += at(index).sizeBytes();
-        }
+        for (long index = from; index <= to; index++) bytes += at(index).sizeBytes();
         return bytes;
     }
 
@@ -181,21 +165,14 @@ final class RaftLog {
      */
     EntryId lastNotAfter(long index, long term) {
         var ended = term < start.term() ? termEnds.floorEntry(term) : null;
-        if (ended != null && ended.getValue() <= index) {
-            return new EntryId(ended.getKey(), ended.getValue());
-        }
-        if (index < start.index()) {
-            return new EntryId(term, index);
-        }
+        if (ended != null && ended.getValue() <= index) return new EntryId(ended.getKey(), ended.getValue());
+        if (index < start.index()) return new EntryId(term, index);
         long low = start.index();
         long high = Math.min(index, lastIndex());
         while (low < high) { // binary search: terms never decrease
             long middle = low + (high - low + 1) / 2;
-            if (termAt(middle) <= term) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
+            if (termAt(middle) <= term) low = middle;
+            else high = middle - 1;
         }
         return new EntryId(termAt(low), low);
     }
@@ -213,9 +190,7 @@ final class RaftLog {
     /** Returns the index of the first conf change in {@code (after, upTo]}, 0 if there is none. */
     long firstConfChangeBetween(long after, long upTo) {
         for (long index : confChanges) {
-            if (index > after && index <= upTo) {
-                return index;
-            }
+            if (index > after && index <= upTo) return index;
         }
         return 0;
     }

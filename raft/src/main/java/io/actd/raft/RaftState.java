@@ -47,7 +47,10 @@ final class RaftState {
 
     private @Nullable SnapshotMetadata abandoned;
 
-    /** [volatile] the index up to which the state machine is durable, monotonic. A snapshot that is taken now is at least that new. */
+    /**
+     * [volatile] the index up to which the state machine is durable, monotonic. A snapshot that is taken now is at
+     * least that new.
+     */
     private long storedIndex;
 
     /** [volatile] see {@link Event.StoreLost}. No entries are emitted for applying meanwhile. */
@@ -179,11 +182,11 @@ final class RaftState {
         return 1 + random.nextInt((config.electionTicks() + 1) / 2);
     }
 
-    /** Starts no election until the timeout of any other member has elapsed. It has an effect only once in each term. */
+    /**
+     * Starts no election until the timeout of any other member has elapsed. It has an effect only once in each term.
+     */
     void postponeCampaign() {
-        if (postponedTicks < 0) {
-            postponedTicks = 2 * config.electionTicks();
-        }
+        if (postponedTicks < 0) postponedTicks = 2 * config.electionTicks();
     }
 
     boolean isCampaignPostponed() {
@@ -191,9 +194,7 @@ final class RaftState {
     }
 
     void tick() {
-        if (postponedTicks > 0) {
-            postponedTicks--;
-        }
+        if (postponedTicks > 0) postponedTicks--;
     }
 
     long randomReadSequence() {
@@ -284,9 +285,7 @@ final class RaftState {
 
     /** Adopts the membership as of {@code index}; returns false if it is already known. */
     boolean applyMembership(long index, Membership newMembership) {
-        if (index <= membershipIndex) {
-            return false;
-        }
+        if (index <= membershipIndex) return false;
         Invariant.check(index <= applyingIndex, "membership-only-committed", index, applyingIndex);
         membership = newMembership;
         membershipIndex = index;
@@ -336,15 +335,16 @@ final class RaftState {
      * @return false if this snapshot or a newer one is already being installed
      */
     boolean install(SnapshotMetadata snapshot, long leader) {
-        if (installing != null && installing.index() >= snapshot.index()) {
-            return false;
-        }
+        if (installing != null && installing.index() >= snapshot.index()) return false;
         installing = snapshot;
         step.sends.add(new Effect.InstallSnapshot(snapshot, leader));
         return true;
     }
 
-    /** Returns whether an earlier attempt to install this snapshot has failed. Another one probably will, until it is sent again. */
+    /**
+     * Returns whether an earlier attempt to install this snapshot has failed. Another one probably will, until it is
+     * sent again.
+     */
     boolean wasAbandoned(SnapshotMetadata snapshot) {
         return snapshot.equals(abandoned);
     }
@@ -359,12 +359,8 @@ final class RaftState {
      * later entries are kept; otherwise the whole log is discarded.
      */
     void onSnapshotInstalled(SnapshotMetadata snapshot) {
-        if (installing != null && installing.index() <= snapshot.index()) {
-            installing = null;
-        }
-        if (snapshot.index() <= applyingIndex) {
-            return;
-        }
+        if (installing != null && installing.index() <= snapshot.index()) installing = null;
+        if (snapshot.index() <= applyingIndex) return;
         if (log.matches(snapshot.id())) {
             log.compactTo(snapshot.index());
         } else {
@@ -376,9 +372,7 @@ final class RaftState {
         applyingIndex = snapshot.index();
         storedIndex = snapshot.index();
         storeLost = false;
-        if (snapshot.index() > commitIndex) {
-            commitTo(snapshot.index());
-        }
+        if (snapshot.index() > commitIndex) commitTo(snapshot.index());
         applyMembership(snapshot.index(), snapshot.membership());
     }
 
@@ -412,11 +406,8 @@ final class RaftState {
 
     /** Sends a message once the term, the vote and the log up to {@code upTo} are durable (§5.1, Figure 2). */
     void sendWhenDurable(Message message, long upTo) {
-        if (durability.isDurable(currentTerm, votedFor) && upTo <= durability.index()) {
-            step.send(message);
-        } else {
-            step.sendAfterPersist(message);
-        }
+        if (durability.isDurable(currentTerm, votedFor) && upTo <= durability.index()) step.send(message);
+        else step.sendAfterPersist(message);
     }
 
     /**
@@ -437,20 +428,18 @@ final class RaftState {
                 log.hasConfChangeBetween(Math.max(lastRequestedHardState.commitIndex(), applyingIndex), commitIndex);
         boolean mustSync = step.mustPersist() || now.mustSyncAfter(lastRequestedHardState) || confChangeCommitted;
         boolean changed = !now.equals(lastRequestedHardState);
-        if (!mustSync && !(saveCommit && changed)) {
-            return List.of();
-        }
+        if (!mustSync && !(saveCommit && changed)) return List.of();
         lastRequestedHardState = now;
         durability.onWriteRequested(log.last(), now);
         return List.of(step.persist(changed ? now : null, log.last(), mustSync));
     }
 
-    /** Emits the committed entries. They are durable on a majority, so they need not wait for the local disk (ADR 24). */
+    /**
+     * Emits the committed entries. They are durable on a majority, so they need not wait for the local disk (ADR 24).
+     */
     private List<Effect> commit() {
         long upTo = publishableCommitIndex();
-        if (installing != null || storeLost || upTo <= applyingIndex) {
-            return List.of();
-        }
+        if (installing != null || storeLost || upTo <= applyingIndex) return List.of();
         List<Entry> entries = log.slice(applyingIndex + 1, upTo);
         applyingIndex = upTo;
         return List.of(new Effect.Commit(entries));

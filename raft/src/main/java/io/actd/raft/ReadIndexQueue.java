@@ -54,9 +54,7 @@ final class ReadIndexQueue {
 
     /** Records that member {@code from} still followed this leader after that round started. */
     void confirm(long from, long confirmedRound) {
-        if (confirmedRound != 0 && confirmedRound == currentRound()) {
-            confirmed.add(from);
-        }
+        if (confirmedRound != 0 && confirmedRound == currentRound()) confirmed.add(from);
     }
 
     /** Returns whether a majority, including the leader, has confirmed the round in flight. */
@@ -71,9 +69,7 @@ final class ReadIndexQueue {
      */
     static boolean isConfirmedByRequest(Membership membership, long self, long from) {
         int votes = membership.isVoter(self) ? 1 : 0;
-        if (from != self && membership.isVoter(from)) {
-            votes++;
-        }
+        if (from != self && membership.isVoter(from)) votes++;
         return votes >= membership.quorum();
     }
 

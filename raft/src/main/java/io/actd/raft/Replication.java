@@ -13,7 +13,10 @@ import java.util.TreeMap;
 
 /** Replicates the leader's log (§5.3): tracks each peer's progress and decides what to send to it. */
 final class Replication {
-    /** Election timeouts after which a peer that received a snapshot is probed again, unless it responds that it is installing it. */
+    /**
+     * Election timeouts after which a peer that received a snapshot is probed again, unless it responds that it is
+     * installing it.
+     */
     private static final int INSTALL_ELECTION_TIMEOUTS = 10;
 
     /** Snapshots that are sent to learners at a time. Each takes memory, and bandwidth of the disk and the network. */
@@ -129,13 +132,9 @@ final class Replication {
     /** Sends entries read from disk if the peer still needs exactly these. Otherwise reevaluates what it needs. */
     void onLogRead(Event.LogRead read) {
         Progress progress = peers.get(read.peer());
-        if (progress == null) {
-            return;
-        }
+        if (progress == null) return;
         progress.endReading(!read.entries().isEmpty());
-        if (progress.state() instanceof Progress.Snapshot) {
-            return;
-        }
+        if (progress.state() instanceof Progress.Snapshot) return;
         boolean inMemory = state.log().hasTermAt(progress.nextIndex() - 1);
         if (!inMemory && read.entries().isEmpty()) {
             sendSnapshot(read.peer(), progress);
@@ -186,9 +185,7 @@ final class Replication {
     /** Like {@link #heartbeat(long)}, but only to the voters. */
     void heartbeatVoters(long readRound) {
         peers.forEach((peer, progress) -> {
-            if (state.membership().isVoter(peer)) {
-                heartbeat(peer, progress, readRound);
-            }
+            if (state.membership().isVoter(peer)) heartbeat(peer, progress, readRound);
         });
     }
 
@@ -203,17 +200,13 @@ final class Replication {
     /** Handles a peer's acknowledgement or rejection of an append. */
     void onAppendResponse(AppendEntriesResponse response) {
         Progress progress = peers.get(response.from());
-        if (progress == null) {
-            return; // removed meanwhile
-        }
+        if (progress == null) return; // removed meanwhile
         progress.markActive();
         if (response.rejected()) {
             EntryId hint = response.hint();
             long maxMatchIndex =
                     state.log().lastNotAfter(hint.index(), hint.term()).index();
-            if (progress.onRejected(response.matchIndex(), maxMatchIndex)) {
-                send(response.from(), progress, true);
-            }
+            if (progress.onRejected(response.matchIndex(), maxMatchIndex)) send(response.from(), progress, true);
             return;
         }
         Invariant.check(
@@ -229,18 +222,13 @@ final class Replication {
     /** Handles a heartbeat response and follows up on unacknowledged messages, which may have been lost. */
     void onHeartbeatResponse(long peer, long neededSnapshotIndex) {
         Progress progress = peers.get(peer);
-        if (progress == null) {
-            return;
-        }
+        if (progress == null) return;
         progress.markActive();
         progress.resume();
         progress.onSnapshotNeeded(neededSnapshotIndex);
         SnapshotMetadata delivered = progress.delivered();
-        if (delivered != null) {
-            sendInstall(peer, delivered);
-        } else if (progress.needsSnapshotAt(state.storedIndex()) && maySendSnapshot(peer)) {
-            startSnapshot(peer, progress);
-        }
+        if (delivered != null) sendInstall(peer, delivered);
+        else if (progress.needsSnapshotAt(state.storedIndex()) && maySendSnapshot(peer)) startSnapshot(peer, progress);
         if (progress.state() instanceof Progress.Replicate && !progress.maySend()) {
             // The window is full. If its messages were lost, the peer reveals that by rejecting an empty append that
             // follows them.
@@ -253,9 +241,7 @@ final class Replication {
 
     void onUnreachable(long peer) {
         Progress progress = peers.get(peer);
-        if (progress != null) {
-            progress.onUnreachable();
-        }
+        if (progress != null) progress.onUnreachable();
     }
 
     boolean mayNeedSnapshot(long peer) {
@@ -299,9 +285,7 @@ final class Replication {
      */
     void onSnapshotSent(Event.SnapshotSent sent) {
         Progress progress = peers.get(sent.peer());
-        if (progress == null) {
-            return;
-        }
+        if (progress == null) return;
         if (sent.delivered() && progress.isReceivingSnapshot()) {
             progress.onDelivered(sent.snapshot());
             sendInstall(sent.peer(), sent.snapshot());
@@ -327,9 +311,7 @@ final class Replication {
     /** Returns the lowest index after which an active peer, or one receiving a snapshot, needs the entries. */
     long retainAfterIndex() {
         long from = Long.MAX_VALUE;
-        for (Progress progress : peers.values()) {
-            from = Math.min(from, progress.retainAfterIndex());
-        }
+        for (Progress progress : peers.values()) from = Math.min(from, progress.retainAfterIndex());
         return from;
     }
 
@@ -338,14 +320,10 @@ final class Replication {
     /** Returns the highest index that is durable on a majority of the voters (§5.3). */
     long majorityIndex() {
         var voters = state.membership().voters();
-        if (voters.isEmpty()) {
-            return 0;
-        }
+        if (voters.isEmpty()) return 0;
         long[] matches = new long[voters.size()];
         int i = 0;
-        for (long voter : voters) {
-            matches[i++] = matchIndex(voter);
-        }
+        for (long voter : voters) matches[i++] = matchIndex(voter);
         Arrays.sort(matches);
         return matches[matches.length - state.membership().quorum()];
     }
@@ -362,9 +340,7 @@ final class Replication {
     }
 
     long matchIndex(long peer) {
-        if (peer == state.self()) {
-            return state.durableIndex(); // like its peers, the leader counts only durable entries
-        }
+        if (peer == state.self()) return state.durableIndex(); // like its peers, the leader counts only durable entries
         Progress progress = peers.get(peer);
         return progress == null ? 0 : progress.matchIndex();
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * One of the roles of §5.1, with its own state and event handlers. Behavior that several roles share is implemented
  * here.
  *
- * <p>A handler that can change the role returns the next one, which is often the same object. A replaced role object
- * is never reused, so it lives for one term at most.
+ * <p>A handler that can change the role returns the next one, which is often the same object. A replaced role object is
+ * never reused, so it lives for one term at most.
  */
 abstract sealed class Role permits Follower, Candidate, Leader {
     final RaftState state;
@@ -71,9 +71,7 @@ abstract sealed class Role permits Follower, Candidate, Leader {
 
     /** Starts an election (§5.2), with a pre-vote if so configured (thesis §9.6). */
     Role campaign() {
-        if (!state.mayCampaign() || state.isCampaignPostponed()) {
-            return this;
-        }
+        if (!state.mayCampaign() || state.isCampaignPostponed()) return this;
         return state.config().preVote() ? Candidate.startPreVote(state) : Candidate.startElection(state, false);
     }
 
@@ -84,9 +82,7 @@ abstract sealed class Role permits Follower, Candidate, Leader {
 
     /** Fails the transfer unless this member is the leader. */
     void transferLeadership(long to) {
-        if (to != 0) {
-            state.report(new Effect.TransferEnded(to, false));
-        }
+        if (to != 0) state.report(new Effect.TransferEnded(to, false));
     }
 
     /** Lets a follower acknowledge an installed snapshot to its leader. */
@@ -106,9 +102,7 @@ abstract sealed class Role permits Follower, Candidate, Leader {
                 ? request.term() > state.currentTerm()
                 : state.votedFor() == 0 || state.votedFor() == request.from();
         boolean granted = upToDate && canVote;
-        if (granted && !request.preVote()) {
-            state.voteFor(request.from());
-        }
+        if (granted && !request.preVote()) state.voteFor(request.from());
         // A granted pre-vote carries the requested term; any other response carries this member's term.
         long term = granted ? request.term() : state.currentTerm();
         state.send(new RequestVoteResponse(

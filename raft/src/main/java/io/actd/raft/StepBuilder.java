@@ -37,9 +37,7 @@ final class StepBuilder {
 
     /** Orders the effects and resets the builder. */
     List<Effect> build(List<Persist> persist, List<Effect> commit) {
-        if (notifications.isEmpty() && sends.isEmpty() && reads.isEmpty() && persist.isEmpty()) {
-            return commit;
-        }
+        if (notifications.isEmpty() && sends.isEmpty() && reads.isEmpty() && persist.isEmpty()) return commit;
         List<Effect> ordered = new ArrayList<>(notifications);
         ordered.addAll(persist);
         ordered.addAll(sends);

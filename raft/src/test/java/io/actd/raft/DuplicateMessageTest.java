@@ -29,9 +29,7 @@ class DuplicateMessageTest {
     @ValueSource(booleans = {false, true})
     void peerLacksCommittedEntry_appendIsRetriedIndefinitely(boolean respondedBefore) {
         var node = SingleNodeFixture.leader();
-        if (respondedBefore) {
-            node.receive(node.ack(3, 1));
-        }
+        if (respondedBefore) node.receive(node.ack(3, 1));
         node.propose("a").receive(node.ack(2, 2));
         assertEquals(List.of(2L), node.committed());
         for (int round = 0; round < 200; round++) {
@@ -50,9 +48,7 @@ class DuplicateMessageTest {
         var group = TestGroup.of(1, 2, 3).elect(1);
         group.isolate(3);
         group.propose(1, "a").tick(1, 1);
-        for (int i = 0; i < 300; i++) {
-            group.tick(1, 1);
-        }
+        for (int i = 0; i < 300; i++) group.tick(1, 1);
         group.heal();
         group.tick(1, 1);
         assertEquals(List.of("a"), group.commands(3));

@@ -378,9 +378,7 @@ class ElectionTest {
     @Test
     void leaderHearsMajority_staysLeader() {
         var node = SingleNodeFixture.leader();
-        for (int i = 0; i < 50; i++) {
-            node.tick(1).receive(new Message.HeartbeatResponse(3, 1, 1, 0, 0));
-        }
+        for (int i = 0; i < 50; i++) node.tick(1).receive(new Message.HeartbeatResponse(3, 1, 1, 0, 0));
         assertEquals(RoleName.LEADER, node.raft.role());
     }
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Raft group under random faults, fully determined by its seed. Messages are lost, duplicated, reordered and delayed;
- * disks and state machines lag; stores are lost; processes crash; the network partitions; members join, are promoted and demoted,
- * and leave. Every safety property is checked after every step.
+ * disks and state machines lag; stores are lost; processes crash; the network partitions; members join, are promoted
+ * and demoted, and leave. Every safety property is checked after every step.
  */
 final class RaftSimulation implements TestNode.Environment {
     private record Transfer(long from, long to, TestStateMachine store) {}
@@ -81,9 +81,7 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     void run(int steps) {
-        for (int i = 0; i < steps; i++) {
-            step();
-        }
+        for (int i = 0; i < steps; i++) step();
     }
 
     private void step() {
@@ -96,14 +94,10 @@ final class RaftSimulation implements TestNode.Environment {
             on(anyUp(), new Event.Tick());
         } else if (roll < 830) {
             TestNode node = anyUp();
-            if (node.hasWrites() && !slowDisks.contains(node.id())) {
-                node.write();
-            }
+            if (node.hasWrites() && !slowDisks.contains(node.id())) node.write();
         } else if (roll < 950) {
             TestNode node = anyUp();
-            if (node.hasToApply() && !slowStores.contains(node.id())) {
-                node.apply();
-            }
+            if (node.hasToApply() && !slowStores.contains(node.id())) node.apply();
         } else {
             client();
         }
@@ -115,9 +109,7 @@ final class RaftSimulation implements TestNode.Environment {
 
     private TestNode anyUp() {
         TestNode node = any();
-        while (down.contains(node.id())) {
-            node = any();
-        }
+        while (down.contains(node.id())) node = any();
         return node;
     }
 
@@ -128,18 +120,14 @@ final class RaftSimulation implements TestNode.Environment {
 
     private TestNode node(long id) {
         TestNode node = nodes.get(id);
-        if (node == null) {
-            throw new AssertionError("no member " + id);
-        }
+        if (node == null) throw new AssertionError("no member " + id);
         return node;
     }
 
     // ---- environment actions
 
     private void deliver() {
-        if (network.isEmpty()) {
-            return;
-        }
+        if (network.isEmpty()) return;
         // Mostly in order, sometimes out of order.
         int position = random.nextInt(4) == 0 ? random.nextInt(network.size()) : 0;
         boolean lost = !healed && random.nextInt(100) < lossPercent;
@@ -170,9 +158,7 @@ final class RaftSimulation implements TestNode.Environment {
             default -> {
                 if (node.raft().commitIndex() > 0) {
                     node.compact(random.nextInt(4));
-                    if (random.nextBoolean()) {
-                        node.disk().purge();
-                    }
+                    if (random.nextBoolean()) node.disk().purge();
                 }
             }
         }
@@ -188,25 +174,18 @@ final class RaftSimulation implements TestNode.Environment {
     private void injectFault() {
         if (losesStores && random.nextInt(8) == 0) {
             TestNode node = leaderOrAny();
-            if (node.hasLostStore()) {
-                node.recoverStore();
-            } else {
-                node.loseStore();
-            }
+            if (node.hasLostStore()) node.recoverStore();
+            else node.loseStore();
         }
         switch (random.nextInt(14)) {
             case 0, 1 -> {
                 TestNode node = any();
                 boolean staysLost = node.hasLostStore() && random.nextBoolean();
                 crash(node);
-                if (staysLost) {
-                    node.loseStore();
-                }
+                if (staysLost) node.loseStore();
             }
             case 2, 3 -> {
-                if (down.size() < nodes.size() - 1) {
-                    down.add(any().id());
-                }
+                if (down.size() < nodes.size() - 1) down.add(any().id());
             }
             case 4 -> down.clear();
             case 5 -> partition();
@@ -216,19 +195,14 @@ final class RaftSimulation implements TestNode.Environment {
             case 10 -> on(leaderOrAny(), new Event.PeerUnreachable(any().id()));
             default -> finishSnapshotTransfer();
         }
-        if (random.nextBoolean()) {
-            finishSnapshotTransfer();
-        }
+        if (random.nextBoolean()) finishSnapshotTransfer();
         changeDelays();
     }
 
     /** Isolates one member, or splits the group in two. */
     private void partition() {
-        if (random.nextBoolean()) {
-            isolated.add(any().id());
-        } else {
-            nodes.keySet().stream().filter(id -> random.nextBoolean()).forEach(isolated::add);
-        }
+        if (random.nextBoolean()) isolated.add(any().id());
+        else nodes.keySet().stream().filter(id -> random.nextBoolean()).forEach(isolated::add);
     }
 
     /** Makes a link, a disk or a store slow, or fast again. */
@@ -266,14 +240,10 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     private void finishSnapshotTransfer() {
-        if (transfers.isEmpty()) {
-            return;
-        }
+        if (transfers.isEmpty()) return;
         Transfer transfer = transfers.remove(random.nextInt(transfers.size()));
         boolean delivered = healed || random.nextInt(3) > 0;
-        if (delivered) {
-            received.put(transfer.to(), transfer.store());
-        }
+        if (delivered) received.put(transfer.to(), transfer.store());
         on(
                 node(transfer.from()),
                 new Event.SnapshotSent(transfer.to(), transfer.store().snapshot(), delivered));
@@ -282,17 +252,11 @@ final class RaftSimulation implements TestNode.Environment {
     private void crash(TestNode node) {
         checker.onReadsLost(openReads.getOrDefault(node.id(), List.of()));
         openReads.remove(node.id());
-        if (random.nextBoolean()) {
-            received.remove(node.id());
-        }
+        if (random.nextBoolean()) received.remove(node.id());
         transfers.removeIf(transfer -> transfer.from() == node.id());
         int written = random.nextInt(3); // some in-flight writes still reach the disk
-        while (written-- > 0 && node.hasWrites()) {
-            node.writeSilently();
-        }
-        if (node.hasWrites() && random.nextBoolean()) {
-            node.writeTorn();
-        }
+        while (written-- > 0 && node.hasWrites()) node.writeSilently();
+        if (node.hasWrites() && random.nextBoolean()) node.writeTorn();
         node.restart(random.nextLong(), random.nextBoolean());
         down.remove(node.id());
         checker.started(node);
@@ -329,9 +293,7 @@ final class RaftSimulation implements TestNode.Environment {
             if (leader != null && round % 20 == 19) {
                 leader.propose("last");
                 settle();
-                if (allEqual(leader)) {
-                    return;
-                }
+                if (allEqual(leader)) return;
             }
         }
         throw new AssertionError("group did not converge: "
@@ -344,14 +306,13 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     /**
-     * Returns whether the group must replace its lost stores by itself (ADR 25). A voter with a store must be able to catch up from
-     * the logs, and the members without one must know the membership. Otherwise they get their stores back.
+     * Returns whether the group must replace its lost stores by itself (ADR 25). A voter with a store must be able to
+     * catch up from the logs, and the members without one must know the membership. Otherwise they get their stores
+     * back.
      */
     private boolean canReplaceStores() {
         TestNode leader = leader();
-        if (leader != null && !leader.hasLostStore()) {
-            return true;
-        }
+        if (leader != null && !leader.hasLostStore()) return true;
         TestNode newest = Collections.max(
                 nodes.values(), Comparator.comparingLong(node -> node.store().appliedIndex()));
         long logStart = nodes.values().stream()
@@ -375,9 +336,7 @@ final class RaftSimulation implements TestNode.Environment {
         while (moved) {
             moved = !network.isEmpty() || !transfers.isEmpty();
             for (int delivered = 0; !network.isEmpty(); delivered++) {
-                if (delivered > MAX_MESSAGES) {
-                    throw new AssertionError("endless message exchange: " + network.get(0));
-                }
+                if (delivered > MAX_MESSAGES) throw new AssertionError("endless message exchange: " + network.get(0));
                 deliver();
             }
             finishSnapshotTransfer();

@@ -48,9 +48,7 @@ final class SafetyChecker {
     private long highestCommit;
 
     private static void require(boolean condition, String property, Object... values) {
-        if (!condition) {
-            throw new AssertionError(property + " " + List.of(values));
-        }
+        if (!condition) throw new AssertionError(property + " " + List.of(values));
     }
 
     private Log log(long id) {
@@ -170,9 +168,7 @@ final class SafetyChecker {
     }
 
     void roleChanged(TestNode node, TestNode.Status change) {
-        if (change.role() != Effect.RoleName.LEADER) {
-            return;
-        }
+        if (change.role() != Effect.RoleName.LEADER) return;
         Long before = leaderOfTerm.putIfAbsent(change.term(), node.id());
         require(before == null || before == node.id(), "election safety", change, node.id());
     }
@@ -211,9 +207,7 @@ final class SafetyChecker {
             log.start = installed.snapshot().id();
             log.entries.clear();
         }
-        if (becameLeader) {
-            checkCompleteness(node);
-        }
+        if (becameLeader) checkCompleteness(node);
         long term = node.raft().currentTerm();
         require(term >= log.currentTerm, "term monotonic", node.id());
         log.currentTerm = term;

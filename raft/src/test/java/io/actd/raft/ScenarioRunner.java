@@ -36,16 +36,12 @@ final class ScenarioRunner {
                 hasCommand = true;
             }
         }
-        if (!hasCommand) {
-            return head;
-        }
+        if (!hasCommand) return head;
         return head + "\n----" + trace.stream().map(line -> "\n" + line).collect(Collectors.joining());
     }
 
     private TestGroup group() {
-        if (group == null) {
-            throw new AssertionError("a scenario starts with its members");
-        }
+        if (group == null) throw new AssertionError("a scenario starts with its members");
         return group;
     }
 
@@ -92,11 +88,8 @@ final class ScenarioRunner {
     }
 
     private void tick(String who, int ticks) {
-        if (who.equals("all")) {
-            group().tickAll(ticks);
-        } else {
-            group().tick(id(who), ticks);
-        }
+        if (who.equals("all")) group().tickAll(ticks);
+        else group().tick(id(who), ticks);
     }
 
     /** {@code log 1 1 1 4 term 6}: member 1 starts from entries of these terms, in term 6. */

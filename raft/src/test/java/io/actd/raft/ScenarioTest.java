@@ -28,10 +28,7 @@ class ScenarioTest {
         Path file = SCENARIOS.resolve(name);
         String written = Files.readString(file);
         String happened = ScenarioRunner.run(written);
-        if (Boolean.getBoolean("actd.rewrite")) {
-            Files.writeString(file, happened);
-        } else {
-            assertEquals(written, happened);
-        }
+        if (Boolean.getBoolean("actd.rewrite")) Files.writeString(file, happened);
+        else assertEquals(written, happened);
     }
 }

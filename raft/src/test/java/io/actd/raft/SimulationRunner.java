@@ -25,8 +25,8 @@ final class SimulationRunner {
     }
 
     /**
-     * Arguments: number of voters, and the first and the last seed to try. If a check fails, prints
-     * {@code caught SEED WHAT} and exits with 0, otherwise exits with 1.
+     * Arguments: number of voters, and the first and the last seed to try. If a check fails, prints {@code caught SEED
+     * WHAT} and exits with 0, otherwise exits with 1.
      */
     public static void main(String[] args) {
         int voters = Integer.parseInt(args[0]);

@@ -73,20 +73,12 @@ final class SingleNodeFixture {
     SingleNodeFixture on(Event event) {
         for (Effect effect : raft.on(event)) {
             effects.add(effect);
-            if (effect instanceof Effect.Send send) {
-                sent.add(send.message());
-            } else if (effect instanceof Effect.Persist persist) {
-                held.add(persist);
-            } else if (effect instanceof Effect.ReadLog read) {
-                reads.add(read);
-            }
+            if (effect instanceof Effect.Send send) sent.add(send.message());
+            else if (effect instanceof Effect.Persist persist) held.add(persist);
+            else if (effect instanceof Effect.ReadLog read) reads.add(read);
         }
-        if (!holding) {
-            writeAll();
-        }
-        if (purged && !reads.isEmpty()) {
-            on(new Event.LogRead(reads.remove(0).peer(), EntryId.ZERO, List.of()));
-        }
+        if (!holding) writeAll();
+        if (purged && !reads.isEmpty()) on(new Event.LogRead(reads.remove(0).peer(), EntryId.ZERO, List.of()));
         return this;
     }
 
@@ -101,9 +93,7 @@ final class SingleNodeFixture {
     }
 
     SingleNodeFixture tick(int ticks) {
-        for (int i = 0; i < ticks; i++) {
-            on(new Event.Tick());
-        }
+        for (int i = 0; i < ticks; i++) on(new Event.Tick());
         return this;
     }
 
@@ -129,9 +119,7 @@ final class SingleNodeFixture {
     }
 
     void writeAll() {
-        while (!held.isEmpty()) {
-            write();
-        }
+        while (!held.isEmpty()) write();
     }
 
     /** Wins an election with the votes of member 2. */
@@ -178,9 +166,7 @@ final class SingleNodeFixture {
 
     <M extends Message> M lastSent(Class<M> kind) {
         List<M> all = sent(kind);
-        if (all.isEmpty()) {
-            throw new AssertionError("no " + kind.getSimpleName() + " in " + sent);
-        }
+        if (all.isEmpty()) throw new AssertionError("no " + kind.getSimpleName() + " in " + sent);
         return all.get(all.size() - 1);
     }
 

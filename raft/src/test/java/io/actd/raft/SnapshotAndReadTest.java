@@ -133,9 +133,7 @@ class SnapshotAndReadTest {
     @Test
     void compaction_doesNotWaitForASilentPeer() {
         var node = SingleNodeFixture.leader().purge().propose("a", "b", "c");
-        for (int tick = 0; tick < 30; tick++) {
-            node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0, 0));
-        }
+        for (int tick = 0; tick < 30; tick++) node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0, 0));
         node.receive(node.ack(2, 4));
         node.on(new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 0, 1000))
                 .clearRecorded();

@@ -33,9 +33,7 @@ final class TestDisk {
             entries.removeIf(entry -> entry.index() >= from);
             entries.addAll(afterSnapshot);
         }
-        if (persist.hardState() != null) {
-            hardState = persist.hardState();
-        }
+        if (persist.hardState() != null) hardState = persist.hardState();
     }
 
     /** Records a snapshot. A log that lacks the snapshot's last entry is discarded. */
@@ -62,19 +60,13 @@ final class TestDisk {
         List<Entry> all = new ArrayList<>(old);
         all.addAll(entries);
         int from = 0;
-        while (from < all.size() && all.get(from).index() < request.fromIndex()) {
-            from++;
-        }
-        if (from == 0 || from == all.size()) {
-            return new Event.LogRead(request.peer(), EntryId.ZERO, List.of());
-        }
+        while (from < all.size() && all.get(from).index() < request.fromIndex()) from++;
+        if (from == 0 || from == all.size()) return new Event.LogRead(request.peer(), EntryId.ZERO, List.of());
         List<Entry> read = new ArrayList<>();
         int bytes = 0;
         for (Entry entry : all.subList(from, all.size())) {
             bytes += entry.sizeBytes();
-            if (entry.index() > request.toIndex() || (!read.isEmpty() && bytes > request.maxBytes())) {
-                break;
-            }
+            if (entry.index() > request.toIndex() || (!read.isEmpty() && bytes > request.maxBytes())) break;
             read.add(entry);
         }
         return new Event.LogRead(request.peer(), all.get(from - 1).id(), read);

@@ -43,9 +43,7 @@ final class TestGroup implements TestNode.Environment {
     static TestGroup tuned(UnaryOperator<RaftConfigBuilder> tuning, long... voters) {
         var group = new TestGroup(tuning);
         var membership = Membership.of(Set.copyOf(Arrays.stream(voters).boxed().toList()), Set.of());
-        for (long id : voters) {
-            group.add(id, membership, new TestDisk());
-        }
+        for (long id : voters) group.add(id, membership, new TestDisk());
         return group;
     }
 
@@ -65,9 +63,7 @@ final class TestGroup implements TestNode.Environment {
 
     TestNode node(long id) {
         TestNode node = nodes.get(id);
-        if (node == null) {
-            throw new AssertionError("no member " + id);
-        }
+        if (node == null) throw new AssertionError("no member " + id);
         return node;
     }
 
@@ -116,9 +112,7 @@ final class TestGroup implements TestNode.Environment {
     /** Runs until no message, write or entry is left to handle. */
     TestGroup settle() {
         for (int steps = 0; step(); steps++) {
-            if (steps > 100_000) {
-                throw new AssertionError("group did not become idle");
-            }
+            if (steps > 100_000) throw new AssertionError("group did not become idle");
         }
         return this;
     }
@@ -223,9 +217,7 @@ final class TestGroup implements TestNode.Environment {
     public void effect(TestNode node, Event event, Effect effect) {
         effects.add(effect);
         String line = TraceFormatter.of(effect);
-        if (!line.isEmpty()) {
-            trace.accept(node.id() + " " + line);
-        }
+        if (!line.isEmpty()) trace.accept(node.id() + " " + line);
         if (effect instanceof Effect.SendSnapshot send && sendSnapshots) {
             TestStateMachine copy = node.store().copy();
             received.put(send.peer(), copy);

@@ -61,9 +61,7 @@ final class TestNode {
      * @param storeSurvives if false, or if the store may not be flushed, it loses everything since its last sync
      */
     void restart(long seed, boolean storeSurvives) {
-        if (storeSurvives && mayFlush()) {
-            durableStore = store;
-        }
+        if (storeSurvives && mayFlush()) durableStore = store;
         storeLost = false;
         writes.clear();
         toApply.clear();
@@ -113,9 +111,7 @@ final class TestNode {
     void on(Event event) {
         Status before = status();
         List<Effect> effects = raft.on(event);
-        if (!status().equals(before)) {
-            environment.roleChanged(this, status());
-        }
+        if (!status().equals(before)) environment.roleChanged(this, status());
         for (Effect effect : effects) {
             switch (effect) {
                 case Effect.Persist persist -> writes.addLast(persist);
@@ -150,9 +146,7 @@ final class TestNode {
 
     /** The oldest write becomes durable, but the process crashes before it can report that. */
     void writeSilently() {
-        if (writes.removeFirst() instanceof Effect.Persist persist) {
-            disk.write(persist);
-        }
+        if (writes.removeFirst() instanceof Effect.Persist persist) disk.write(persist);
     }
 
     /** Like {@link #writeSilently}, but the commit index, which follows the entries in the WAL, is lost. */
@@ -192,16 +186,12 @@ final class TestNode {
     void apply() {
         Entry entry = toApply.removeFirst();
         store.apply(entry);
-        if (entry.type() == Entry.Type.CONF_CHANGE) {
-            on(new Event.MembershipApplied(entry.index(), store.membership()));
-        }
+        if (entry.type() == Entry.Type.CONF_CHANGE) on(new Event.MembershipApplied(entry.index(), store.membership()));
         on(new Event.Applied(entry.index()));
     }
 
     void applyAll() {
-        while (hasToApply()) {
-            apply();
-        }
+        while (hasToApply()) apply();
     }
 
     /** Makes the store durable and compacts the log up to it. */

@@ -39,9 +39,7 @@ final class TestStateMachine {
     }
 
     SnapshotMetadata snapshot() {
-        if (applied.isEmpty()) {
-            return new SnapshotMetadata(0, 0, membership);
-        }
+        if (applied.isEmpty()) return new SnapshotMetadata(0, 0, membership);
         Entry last = applied.get(applied.size() - 1);
         return new SnapshotMetadata(last.index(), last.term(), membership);
     }
@@ -51,9 +49,7 @@ final class TestStateMachine {
             throw new AssertionError("applied " + applied.size() + ", then " + entry.id());
         }
         applied.add(entry);
-        if (entry.type() == Entry.Type.CONF_CHANGE) {
-            change(text(entry.payload()));
-        }
+        if (entry.type() == Entry.Type.CONF_CHANGE) change(text(entry.payload()));
     }
 
     boolean isRetired(long id) {
@@ -76,13 +72,9 @@ final class TestStateMachine {
                     case "remove", "retire" -> Memberships.without(membership, id);
                     default -> throw new AssertionError(change);
                 };
-        if (changed.voters().isEmpty() || isRetired(id)) {
-            return;
-        }
+        if (changed.voters().isEmpty() || isRetired(id)) return;
         membership = changed;
-        if (commands[0].equals("retire")) {
-            retired.add(id);
-        }
+        if (commands[0].equals("retire")) retired.add(id);
     }
 
     static Payload payload(String text) {

@@ -54,22 +54,25 @@ record Authenticator(ReadApi member, AuthConfig config) {
 
     /** Returns the claims of the caller's JWT, or null unless it has one that is verified and valid. */
     private @Nullable JwtClaims claims(Caller caller) {
-        if (needsVerification(caller) || !(caller.credentials() instanceof Credentials.Presented presented))
+        if (needsVerification(caller) || !(caller.credentials() instanceof Credentials.Presented presented)) {
             return null;
+        }
         var verification = presented.verification;
         return verification == null ? null : verification.claims();
     }
 
     /**
-     * Returns whether the caller has a JWT that identifies nobody until {@link #verify} has run. This does not depend on whether
-     * authentication is enabled, because that may change during the call.
+     * Returns whether the caller has a JWT that identifies nobody until {@link #verify} has run. This does not depend
+     * on whether authentication is enabled, because that may change during the call.
      */
     boolean needsVerification(Caller caller) {
         if (!(config.tokens() instanceof TokenProvider.Jwt jwt)
                 || !(caller.credentials() instanceof Credentials.Presented presented)
                 || presented.token == null
                 || isStatusToken(presented.token)
-                || presented.verification != null) return false;
+                || presented.verification != null) {
+            return false;
+        }
         var cached = jwt.cached(presented.token);
         if (cached != null) presented.verification = cached;
         return cached == null;
@@ -79,7 +82,9 @@ record Authenticator(ReadApi member, AuthConfig config) {
     void verify(Caller caller) {
         if (config.tokens() instanceof TokenProvider.Jwt jwt
                 && caller.credentials() instanceof Credentials.Presented presented
-                && presented.token != null) presented.verification = jwt.verify(presented.token);
+                && presented.token != null) {
+            presented.verification = jwt.verify(presented.token);
+        }
     }
 
     private static @Nullable String token(Caller caller) {

@@ -34,11 +34,11 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation in progress: who has made it, which memory and threads it may use, and whether it has ended. This is what an
- * operation and a {@link CallListener} see. {@link CallSteps} runs it.
+ * One operation in progress: who has made it, which memory and threads it may use, and whether it has ended. This is
+ * what an operation and a {@link CallListener} see. {@link CallSteps} runs it.
  *
- * <p>An operation may start other operations, as a lock starts a transaction. Each of them is a nested call, which shares the lifetime,
- * the priority and the memory of the client's call. The public methods are thread-safe.
+ * <p>An operation may start other operations, as a lock starts a transaction. Each of them is a nested call, which
+ * shares the lifetime, the priority and the memory of the client's call. The public methods are thread-safe.
  */
 public final class Call implements Requester {
     /** The heap that a pending call uses in addition to the bytes of its request. */
@@ -47,7 +47,9 @@ public final class Call implements Requester {
     /** The additional heap for each operation of a txn. */
     private static final long OPERATION_BYTES = 150;
 
-    /** How long a stream may take to send its last responses. A client that does not read delays its end by this much. */
+    /**
+     * How long a stream may take to send its last responses. A client that does not read delays its end by this much.
+     */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final RequestProcessor processor;
@@ -188,8 +190,8 @@ public final class Call implements Requester {
     }
 
     /**
-     * Declares that the call may wait indefinitely, and that it has reserved its memory with {@link #reserve}. From now on it fails
-     * if its client goes away, and for the same reasons as an endless stream. Then {@code onFailure} runs.
+     * Declares that the call may wait indefinitely, and that it has reserved its memory with {@link #reserve}. From now
+     * on it fails if its client goes away, and for the same reasons as an endless stream. Then {@code onFailure} runs.
      */
     public void markBlocking(Runnable onFailure) {
         root.blocking = true;
@@ -207,7 +209,9 @@ public final class Call implements Requester {
         return blocking;
     }
 
-    /** Maps a failure to send the response. After a write, any other error would imply that the write was not applied. */
+    /**
+     * Maps a failure to send the response. After a write, any other error would imply that the write was not applied.
+     */
     Function<Throwable, RpcException> responseErrors() {
         Function<Throwable, RpcException> logged = RpcException::of;
         return isWrite() ? logged.andThen(cause -> new RpcException(EtcdError.RESPONSE_DROPPED)) : logged;
@@ -245,7 +249,9 @@ public final class Call implements Requester {
     void beforeSending(ResponseBody response) {
         if (member().state().isCorrupt()
                 && !response.isProgressNotification()
-                && policy.consistency() != Consistency.LEADER) throw new RpcException(EtcdError.STORE_CORRUPT);
+                && policy.consistency() != Consistency.LEADER) {
+            throw new RpcException(EtcdError.STORE_CORRUPT);
+        }
         observers.onResponse(response);
     }
 
@@ -321,10 +327,14 @@ public final class Call implements Requester {
      */
     private void onIdentified(AuthInfo identity) {
         if (caller.credentials() instanceof Caller.Credentials.Presented
-                && !identity.user().isEmpty()) root.client = new Client(Client.Kind.USER, identity.user());
+                && !identity.user().isEmpty()) {
+            root.client = new Client(Client.Kind.USER, identity.user());
+        }
     }
 
-    /** Completes once this member can validate the caller's token, which another member may have issued a moment ago. */
+    /**
+     * Completes once this member can validate the caller's token, which another member may have issued a moment ago.
+     */
     public CompletableFuture<?> awaitToken() {
         var known = new CompletableFuture<Done>();
         Runnable complete = () -> known.complete(Done.getInstance());
@@ -340,7 +350,10 @@ public final class Call implements Requester {
         return memory.of(budget);
     }
 
-    /** Returns an empty reservation for a long-lived call, which must be closed. Each denial is counted and logged as this limit. */
+    /**
+     * Returns an empty reservation for a long-lived call, which must be closed. Each denial is counted and logged as
+     * this limit.
+     */
     public MemoryBudgets.Reservation reserve(Budget budget, Limit limit) {
         var limits = processor.limits();
         Object address = Objects.requireNonNullElse(caller.origin().address(), "");
@@ -368,8 +381,8 @@ public final class Call implements Requester {
     }
 
     /**
-     * Takes over the memory with which the transport has admitted the request, and so does not wait for any. A request that was not
-     * admitted, or that is larger than its body suggested, gets memory only if there is some.
+     * Takes over the memory with which the transport has admitted the request, and so does not wait for any. A request
+     * that was not admitted, or that is larger than its body suggested, gets memory only if there is some.
      */
     boolean tryReserve(Message request) {
         var reservation = caller.requestMemory(memory);

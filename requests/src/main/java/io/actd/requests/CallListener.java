@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Observes the calls of clients, and may reject or delay them. It does not see the calls that a member makes itself.
  *
- * <p>A listener is called for every request, often on an event loop. It must be thread-safe and quick, and must not block.
+ * <p>A listener is called for every request, often on an event loop. It must be thread-safe and quick, and must not
+ * block.
  */
 public interface CallListener {
     /**
-     * Returns the observer of a call, or null if this listener need not know how the call goes on. It is called once for every call,
-     * after the caller's token has been verified. For a call that fails earlier, it is called just before the end.
+     * Returns the observer of a call, or null if this listener need not know how the call goes on. It is called once
+     * for every call, after the caller's token has been verified. For a call that fails earlier, it is called just
+     * before the end.
      */
     default @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
         return null;
@@ -43,7 +45,8 @@ public interface CallListener {
         /**
          * Reports a request of a streaming call. The request of a unary call is {@code call.operation().request()}.
          *
-         * @return null to serve the request at once, or a stage for which it must wait if this observer {@link #delaysRequests}
+         * @return null to serve the request at once, or a stage for which it must wait if this observer
+         *     {@link #delaysRequests}
          * @throws RequestException to fail the stream
          */
         default @Nullable CompletionStage<?> onRequest(Message request) {

@@ -28,15 +28,16 @@ import org.jspecify.annotations.Nullable;
  * Runs a {@link Call}. Every request of every transport goes through the numbered steps below, in this order:
  *
  * <pre>
- *   accept → reserve memory → verify token → admit → validate → authorize → await feature → schedule → execute → respond
+ *   accept → reserve memory → verify token → admit → validate → authorize
+ *     → await feature → schedule → execute → respond
  * </pre>
  *
- * <p>Each step ends by calling the next one, at once if it has nothing to wait for. The steps act only on what the {@link Operation}
- * declares. A step rejects the request by throwing. The steps may run on different threads, but never at the same time.
- * A nested call begins at the step "validate".
+ * <p>Each step ends by calling the next one, at once if it has nothing to wait for. The steps act only on what the
+ * {@link Operation} declares. A step rejects the request by throwing. The steps may run on different threads, but never
+ * at the same time. A nested call begins at the step "validate".
  *
- * <p>A deadline usually sets no timer, because queues drop late calls, the log has its own timeout (spec OP-61), and gRPC clients
- * enforce their deadlines themselves.
+ * <p>A deadline usually sets no timer, because queues drop late calls, the log has its own timeout (spec OP-61), and
+ * gRPC clients enforce their deadlines themselves.
  */
 final class CallSteps {
     /** The limits for a nested call, whose shape no client has chosen. */
@@ -97,9 +98,11 @@ final class CallSteps {
     }
 
     /**
-     * Runs steps 2 to 4 for a streaming call, and completes when it is admitted. Each of its requests then becomes a nested call.
+     * Runs steps 2 to 4 for a streaming call, and completes when it is admitted. Each of its requests then becomes a
+     * nested call.
      *
-     * @param waiting the request that the stream holds while its token is verified; null if the token needs no verification
+     * @param waiting the request that the stream holds while its token is verified; null if the token needs no
+     *     verification
      */
     CompletableFuture<?> admitStream(@Nullable Message waiting) {
         return start(waiting == null ? () -> afterPause(this::admit) : () -> reserveMemory(waiting));
@@ -126,8 +129,8 @@ final class CallSteps {
     }
 
     /**
-     * Step 3: checks the signature of a JWT that is not cached, on a pool. Until then the call uses the share of its certificate or
-     * address, so that a flood of invalid tokens delays only itself.
+     * Step 3: checks the signature of a JWT that is not cached, on a pool. Until then the call uses the share of its
+     * certificate or address, so that a flood of invalid tokens delays only itself.
      */
     private void verifyToken() {
         if (!call.processor().authenticator().needsVerification(call.caller())) {
@@ -169,8 +172,9 @@ final class CallSteps {
     }
 
     /**
-     * Step 6: waits until the member's state is as recent as the operation needs, and checks the permissions in that state. A member
-     * may lag behind a new token or a new permission, so it catches up before it rejects a token or a write.
+     * Step 6: waits until the member's state is as recent as the operation needs, and checks the permissions in that
+     * state. A member may lag behind a new token or a new permission, so it catches up before it rejects a token or a
+     * write.
      */
     private void authorize() {
         var consistency = call.policy().consistency();
@@ -190,7 +194,9 @@ final class CallSteps {
         else awaitFeature(VERSION_POLLS);
     }
 
-    /** Waits for the read index, and so for an election. The client's call has had no effect yet, and may be refused. */
+    /**
+     * Waits for the read index, and so for an election. The client's call has had no effect yet, and may be refused.
+     */
     private void catchUp(Consistency consistency) {
         if (call.isNested() && !opensStream) {
             awaitReadIndex(consistency, this::authorizeNow);
@@ -214,8 +220,8 @@ final class CallSteps {
     }
 
     /**
-     * Step 7: requires that all members support the operation. A new, restored or upgraded cluster needs a moment to decide its
-     * version, so this polls for a while.
+     * Step 7: requires that all members support the operation. A new, restored or upgraded cluster needs a moment to
+     * decide its version, so this polls for a while.
      */
     private void awaitFeature(int pollsLeft) {
         var feature = call.policy().feature() == Feature.ETCD && call.hasRequestId()
@@ -243,8 +249,8 @@ final class CallSteps {
     }
 
     /**
-     * Step 8: waits for the call's turn. A command needs room in the log, and the {@link Proposer} checks the alarms for it. Any other
-     * operation needs a thread, unless it is a lookup.
+     * Step 8: waits for the call's turn. A command needs room in the log, and the {@link Proposer} checks the alarms
+     * for it. Any other operation needs a thread, unless it is a lookup.
      */
     private void schedule() {
         if (call.operation() instanceof Command command) {
@@ -278,18 +284,25 @@ final class CallSteps {
     }
 
     /**
-     * Ends the steps with a response. This often runs on the applier's thread, for which all writes wait, so a small response moves to
-     * the event loop of its connection. A large one stays on the pool that has read it, because it would hold up other connections.
+     * Ends the steps with a response. This often runs on the applier's thread, for which all writes wait, so a small
+     * response moves to the event loop of its connection. A large one stays on the pool that has read it, because it
+     * would hold up other connections.
      */
     void complete(ResponseBody body) {
         var eventLoop = call.caller().origin().eventLoop();
-        if (call.isNested()) run(() -> call.result().complete(encoder.apply(body)));
-        else if (eventLoop != null && body.sizeBytes() <= MAX_ENCODED_ON_LOOP_BYTES)
+        if (call.isNested()) {
+            run(() -> call.result().complete(encoder.apply(body)));
+        } else if (eventLoop != null && body.sizeBytes() <= MAX_ENCODED_ON_LOOP_BYTES) {
             eventLoop.execute(() -> respond(body));
-        else respond(body);
+        } else {
+            respond(body);
+        }
     }
 
-    /** Step 10: encodes the response and ends the call. From here on the response holds the memory, in place of the request. */
+    /**
+     * Step 10: encodes the response and ends the call. From here on the response holds the memory, in place of the
+     * request.
+     */
     private void respond(ResponseBody body) {
         call.releaseRequest();
         if (call.remainingNanos() < 0) call.fail(EtcdError.DEADLINE_EXCEEDED);
@@ -313,9 +326,11 @@ final class CallSteps {
         } else {
             call.releaseRequest();
             var error = clientError(failure);
-            if (error.is(EtcdError.STORE_CORRUPT) && !call.isWrite())
+            if (error.is(EtcdError.STORE_CORRUPT) && !call.isWrite()) {
                 call.processor().failover.refuse(call, Problem.CORRUPT);
-            else call.fail(error);
+            } else {
+                call.fail(error);
+            }
         }
     }
 
@@ -336,7 +351,10 @@ final class CallSteps {
         }
     }
 
-    /** Runs a lookup at once, and other work on its pool when it is the client's turn. The step is dropped if the client goes. */
+    /**
+     * Runs a lookup at once, and other work on its pool when it is the client's turn. The step is dropped if the client
+     * goes.
+     */
     void runOn(Work work, Runnable step) {
         if (work == Work.LOOKUP) {
             step.run();
@@ -370,8 +388,9 @@ final class CallSteps {
 
     private RpcException clientError(Throwable failure) {
         var error = RpcException.of(failure);
-        if (error.is(EtcdError.TOO_MANY_REQUESTS) && call.isAbandoned())
+        if (error.is(EtcdError.TOO_MANY_REQUESTS) && call.isAbandoned()) {
             return new RpcException(GrpcStatus.CONTEXT_CANCELED);
+        }
         return call.policy().audit() == Operation.AuditKind.LOCK ? error.asLockError() : error;
     }
 

@@ -1,6 +1,8 @@
 package io.actd.requests;
 
-/** Where the time of a client's call has gone. For diagnosis only: steps that run at the same time may lose an update. */
+/**
+ * Where the time of a client's call has gone. For diagnosis only: steps that run at the same time may lose an update.
+ */
 @SuppressWarnings("EnumOrdinal") // an EnumMap would box a number for each step of each call
 public final class CallTimes {
     /** What a call waits for. */

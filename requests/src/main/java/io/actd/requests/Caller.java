@@ -44,7 +44,8 @@ public record Caller(
      * Where a call comes from. Each part is null if the transport does not provide it.
      *
      * @param memory the connection's share of the member's memory
-     * @param eventLoop runs a task on the thread of the connection. It must run every task, even after the connection has closed
+     * @param eventLoop runs a task on the thread of the connection. It must run every task, even after the connection
+     *     has closed
      */
     public record Origin(
             @Nullable InetSocketAddress address,
@@ -65,7 +66,8 @@ public record Caller(
     /**
      * The end of a call on its transport.
      *
-     * @param cancelled completes if the client may have gone before there is a response, as after a half-close in HTTP/1
+     * @param cancelled completes if the client may have gone before there is a response, as after a half-close in
+     *     HTTP/1
      * @param closed completes when the response has been sent or the client has certainly gone
      * @param released completes then too, or earlier if the transport takes over the memory of a stalled response
      * @param onRefused does the transport's part in moving such a client to another member, just before its call fails
@@ -107,7 +109,10 @@ public record Caller(
             public final @Nullable String token;
             final Supplier<@Nullable String> commonName;
 
-            /** Null until the token is verified as a JWT. All steps of the call then use this result, whatever the cache holds. */
+            /**
+             * Null until the token is verified as a JWT. All steps of the call then use this result, whatever the cache
+             * holds.
+             */
             volatile TokenProvider.@Nullable Verification verification;
 
             /**
@@ -131,7 +136,10 @@ public record Caller(
         return new Caller(origin, credentials, ClientType.OTHER, false, null, null, null, 0, PutMetadata.NONE);
     }
 
-    /** Returns a key that is equal for calls on the same connection. The address is not enough, because a Unix socket has none. */
+    /**
+     * Returns a key that is equal for calls on the same connection. The address is not enough, because a Unix socket
+     * has none.
+     */
     public Object connection() {
         return origin.memory != null ? origin.memory.connection() : Objects.requireNonNullElse(origin.address, "");
     }
@@ -142,8 +150,8 @@ public record Caller(
     }
 
     /**
-     * Returns the reservation with which the transport has admitted the request. If there is none, or it is taken, this returns an
-     * empty one in the given view. The caller must close it.
+     * Returns the reservation with which the transport has admitted the request. If there is none, or it is taken, this
+     * returns an empty one in the given view. The caller must close it.
      */
     public MemoryBudgets.Reservation requestMemory(ClientMemory otherwise) {
         var admitted = origin.lifetime == null ? null : origin.lifetime.admitted.getAndSet(null);

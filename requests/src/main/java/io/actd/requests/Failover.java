@@ -102,8 +102,9 @@ final class Failover {
             long elapsedNanos = call.nanoTime() - attempts.firstNanos();
             call.keepsReturning = attempts.count() > MIN_ATTEMPTS
                     && elapsedNanos > (call.isLongLived() ? MIN_STREAM_NANOS : MIN_ATTEMPT_NANOS);
-            if (call.keepsReturning && !mayStay(call))
+            if (call.keepsReturning && !mayStay(call)) {
                 call.pauseNanos = Math.clamp(isRead ? elapsedNanos / 10 : 0, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
+            }
             if (!call.keepsReturning && moves(call, obstacle)) refuse(call, obstacle);
         }
         if (obstacle == null && isTooLate(call) && moves(call, Problem.FAR_BEHIND)) refuse(call, Problem.FAR_BEHIND);
@@ -155,8 +156,9 @@ final class Failover {
      */
     private void checkOpen(Call call) {
         if (call.keepsReturning && obstacle(call) == null) call.keepsReturning = false;
-        if (member.serviceStatus().storeFault() != Problem.AWAITS_INSTALL || member.isReplica())
+        if (member.serviceStatus().storeFault() != Problem.AWAITS_INSTALL || member.isReplica()) {
             check(call, () -> remove(call));
+        }
     }
 
     /** Ends a call that this member cannot serve, provided that {@code claim} then returns true. */
@@ -174,8 +176,9 @@ final class Failover {
     private boolean isElectionOverdue(Call call) {
         var fitness = fitness();
         // The Go client logs in before it resumes a stream, and ends that stream if the login fails.
-        if (call.isLongLived() || (call.keepsReturning && call.policy().audit() == AuditKind.AUTH))
+        if (call.isLongLived() || (call.keepsReturning && call.policy().audit() == AuditKind.AUTH)) {
             return fitness.leaderlessTimeouts() == Fitness.MAX_LEADERLESS_TIMEOUTS;
+        }
         return call.policy().priority() == Priority.STATUS // it only asks whether there is a leader
                 || fitness.leaderlessTimeouts() > 0
                 || (fitness.has(Problem.CUT_OFF) && call.caller().type() != ClientType.ETCD_GO);

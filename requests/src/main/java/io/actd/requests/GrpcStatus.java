@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param code the gRPC status code, 0 to 16
  * @param message not yet percent-encoded
- * @param retryAfterMillis how long the client should wait before it repeats a request that was not executed; 0 for no hint
+ * @param retryAfterMillis how long the client should wait before it repeats a request that was not executed; 0 for no
+ *     hint
  * @param reason the actual error if the client needs another text as the message; otherwise empty
  * @param error the error whose text is the whole message; null if there is none
  */

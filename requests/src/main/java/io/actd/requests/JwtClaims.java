@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a JWT says about its user.
  *
- * <p>Key access requires the current auth revision (spec A-24). If the digest shows that the user has not changed since the login, the
- * member that receives a call uses its own auth revision in place of the token's, as it does for a simple token. The log and its checks
- * therefore know nothing of digests, and members of any version apply the command alike.
+ * <p>Key access requires the current auth revision (spec A-24). If the digest shows that the user has not changed since
+ * the login, the member that receives a call uses its own auth revision in place of the token's, as it does for a
+ * simple token. The log and its checks therefore know nothing of digests, and members of any version apply the command
+ * alike.
  *
  * @param login the user, and the auth revision at which the password was checked
  * @param digest the user at that revision; null in a token that etcd issued

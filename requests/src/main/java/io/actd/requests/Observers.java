@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports one call of a client to the member's metrics, to its trace, and to the {@link CallListener}s. Thread-safe. */
+/**
+ * Reports one call of a client to the member's metrics, to its trace, and to the {@link CallListener}s. Thread-safe.
+ */
 public final class Observers {
     /** For the calls that the member makes itself. */
     static final Observers NONE = new Observers(null, RequestMetrics.Rpc.NONE, null);
@@ -53,8 +55,9 @@ public final class Observers {
         begin(method, call);
         CompletionStage<?> wait = null;
         try {
-            for (var listener : call.processor().listeners())
+            for (var listener : call.processor().listeners()) {
                 if (!call.hasEnded()) wait = both(wait, listener.admit(method, call));
+            }
             return wait;
         } catch (RpcException rejected) {
             call.fail(rejected);
@@ -121,8 +124,9 @@ public final class Observers {
         if (method == null) return;
         try {
             counters.recordHandled(status.code(), startNanos);
-            if (status.isRejection())
+            if (status.isRejection()) {
                 call.processor().metrics().recordRejection(call.policy().priority());
+            }
             if (trace != null) trace.finish(status.code());
             // A call that fails early has not been shown to the listeners yet.
             if (unaryResponse == null) begin(method, call);

@@ -3,7 +3,9 @@ package io.actd.requests;
 import io.actd.requests.scheduler.Requester;
 import java.util.concurrent.CompletionStage;
 
-/** The slow and random parts of a login. A stage fails if the turn of its requester does not come in time. Thread-safe. */
+/**
+ * The slow and random parts of a login. A stage fails if the turn of its requester does not come in time. Thread-safe.
+ */
 public interface Passwords {
     /** Returns the hash of a password in bcrypt's format, {@code $2a$10$…} (spec A-6). */
     CompletionStage<String> hash(String password, Requester requester);

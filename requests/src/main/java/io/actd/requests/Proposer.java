@@ -29,8 +29,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Proposes an authorized command to the Raft log, and completes its call when this member has applied it. Disk space and heap are
- * checked here, because the result of applying an entry must not depend on a member's disk or heap. Thread-safe.
+ * Proposes an authorized command to the Raft log, and completes its call when this member has applied it. Disk space
+ * and heap are checked here, because the result of applying an entry must not depend on a member's disk or heap.
+ * Thread-safe.
  */
 final class Proposer {
     private static final int AUTH_ATTEMPTS = 10;
@@ -79,8 +80,9 @@ final class Proposer {
         }
         steps.runOn(permit.isLong() ? Work.PAGE : Work.READ, () -> {
             if (permit.isLong()) command.requireBoundedWork(call.state());
-            if (verifies)
+            if (verifies) {
                 member.state().proposals().verifyRecords(proposal.command, proposal.entry, call.permissions());
+            }
             proposal.checkSpace();
         });
     }
@@ -154,8 +156,9 @@ final class Proposer {
                     .setUnixMillis(member.state().proposals().unixMillis());
             command.encode(built);
             if ((built.hasLeaseGrant() || built.hasPutOptions())
-                    && member.state().members().allows(Feature.EXTENSIONS))
+                    && member.state().members().allows(Feature.EXTENSIONS)) {
                 built.setClientHash(call.client().toString().hashCode());
+            }
             member.state().proposals().prepare(built, asSent, call.requestId());
             this.entry = built.build();
             // The fields that only actd adds do not count, so that the limit admits the same requests as in etcd.
@@ -185,12 +188,14 @@ final class Proposer {
                 if (entry.getClientRequestId().isEmpty() || e.error() == EtcdError.FUTURE_REVISION) throw e;
             }
             EtcdError.AUTH_STORE_FULL.throwIf(cost.budget() == Budget.AUTH && exceedsHeap(cost));
-            if (fits()) submit();
-            else
+            if (fits()) {
+                submit();
+            } else {
                 unlessRetry(() -> {
                     if (fits()) submit();
                     else rejectForSpace();
                 });
+            }
         }
 
         private boolean isBlocked() {
@@ -245,10 +250,13 @@ final class Proposer {
             long before = pendingBytes(cost).getAndAdd(cost.heapBytes());
             int members = member.state().members().all().size();
             call.observers().onProposed(entry.getHeader().getID());
-            if (cost.heapBytes() > 0 && before > 0 && (before + cost.heapBytes()) * members > freeHeapBytes(cost))
+            if (cost.heapBytes() > 0 && before > 0 && (before + cost.heapBytes()) * members > freeHeapBytes(cost)) {
                 complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
-            else if (call.term == 0) member.propose(CommandPayload.of(entry), this);
-            else member.proposeInTerm(call.term, CommandPayload.of(entry), this);
+            } else if (call.term == 0) {
+                member.propose(CommandPayload.of(entry), this);
+            } else {
+                member.proposeInTerm(call.term, CommandPayload.of(entry), this);
+            }
         }
 
         /**
@@ -264,8 +272,11 @@ final class Proposer {
                 case Outcome.Failure(var error, var detail) -> {
                     if (error == EtcdError.AUTH_OLD_REVISION
                             && attempt < AUTH_ATTEMPTS
-                            && !entry.getHeader().getUsername().isEmpty()) retry();
-                    else steps.completeExceptionally(new RequestException(error, detail));
+                            && !entry.getHeader().getUsername().isEmpty()) {
+                        retry();
+                    } else {
+                        steps.completeExceptionally(new RequestException(error, detail));
+                    }
                 }
             }
         }
@@ -291,13 +302,17 @@ final class Proposer {
             }));
         }
 
-        /** Opens the response on the applier's thread, before a compaction can follow, and reads the store on another one. */
+        /**
+         * Opens the response on the applier's thread, before a compaction can follow, and reads the store on another
+         * one.
+         */
         @Override
         public Runnable prepare(DeferredResponse deferred) {
             leaveLog();
             var cached = deferred.readIfCached();
-            if (cached != null && !ReplyMemory.isNeeded(call, cached.getSerializedSize()))
+            if (cached != null && !ReplyMemory.isNeeded(call, cached.getSerializedSize())) {
                 return () -> steps.complete(call.body(cached));
+            }
             var work = Work.of(deferred);
             var memory = new ReplyMemory(call);
             Supplier<CompletableFuture<ResponseBody>> read;

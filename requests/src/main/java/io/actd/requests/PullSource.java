@@ -23,10 +23,11 @@ import org.apache.pekko.stream.stage.OutHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source that reads one element from a cursor for each pull. Each read is a separate task, so many responses share an executor.
+ * A source that reads one element from a cursor for each pull. Each read is a separate task, so many responses share an
+ * executor.
  *
- * <p>Pekko's {@code Source.unfoldResourceAsync} runs on the dispatcher for blocking I/O. That is an asynchronous boundary, whose
- * buffer reads 16 elements ahead, outside any memory budget.
+ * <p>Pekko's {@code Source.unfoldResourceAsync} runs on the dispatcher for blocking I/O. That is an asynchronous
+ * boundary, whose buffer reads 16 elements ahead, outside any memory budget.
  */
 public final class PullSource<R, T> extends GraphStage<SourceShape<T>> {
     /** How long a client may read nothing, because the cursor holds memory and old records meanwhile. */

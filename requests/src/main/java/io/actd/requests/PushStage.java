@@ -11,11 +11,11 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets code that writes to a connection feed a Pekko stream instead. The stage emits what is {@link #offer offered} to it, and passes
- * on the elements, the end and the failure of its upstream. It may be materialized once.
+ * Lets code that writes to a connection feed a Pekko stream instead. The stage emits what is {@link #offer offered} to
+ * it, and passes on the elements, the end and the failure of its upstream. It may be materialized once.
  *
- * <p>Pekko's {@code Source.queue} confirms an element as soon as it has emitted it. This stage confirms at the next pull, because until
- * then the element takes memory downstream.
+ * <p>Pekko's {@code Source.queue} confirms an element as soon as it has emitted it. This stage confirms at the next
+ * pull, because until then the element takes memory downstream.
  */
 public final class PushStage<T> extends FlowStage<T, T> {
     private record Batch<T>(Queue<T> elements, CompletableFuture<Void> consumed) {}
@@ -24,7 +24,9 @@ public final class PushStage<T> extends FlowStage<T, T> {
     private volatile @Nullable AsyncCallback<Batch<T>> onOffered;
     private volatile boolean stopped;
 
-    /** Emits the elements. The future completes when they are consumed, or fails if the stream has ended. Thread-safe. */
+    /**
+     * Emits the elements. The future completes when they are consumed, or fails if the stream has ended. Thread-safe.
+     */
     public CompletableFuture<Void> offer(List<T> elements) {
         var batch = new Batch<>(new ArrayDeque<>(elements), new CompletableFuture<Void>());
         batches.add(batch);
@@ -35,8 +37,9 @@ public final class PushStage<T> extends FlowStage<T, T> {
     }
 
     private void dropBatches() {
-        for (var batch = batches.poll(); batch != null; batch = batches.poll())
+        for (var batch = batches.poll(); batch != null; batch = batches.poll()) {
             batch.consumed.completeExceptionally(new RpcException(GrpcStatus.CONTEXT_CANCELED));
+        }
     }
 
     @Override

@@ -19,8 +19,8 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes an authorized query, and completes its call. A query finds its keys in the index first. If their records are few and cached,
- * it reads them on the same thread, which may be an event loop. Otherwise it reads them on a pool.
+ * Executes an authorized query, and completes its call. A query finds its keys in the index first. If their records are
+ * few and cached, it reads them on the same thread, which may be an event loop. Otherwise it reads them on a pool.
  */
 record QueryRunner(Query query, Call call, CallSteps steps) {
     void start() {
@@ -128,7 +128,8 @@ record QueryRunner(Query query, Call call, CallSteps steps) {
     private void record(boolean success, long startNanos) {
         long nanos = call.nanoTime() - startNanos;
         call.times().add(CallTimes.Phase.READ, nanos);
-        if (query instanceof Range || query instanceof ReadOnlyTxn)
+        if (query instanceof Range || query instanceof ReadOnlyTxn) {
             call.processor().metrics().recordRange(success, nanos);
+        }
     }
 }

@@ -2,7 +2,9 @@ package io.actd.requests;
 
 import java.lang.ref.Cleaner;
 
-/** Frees the resources of a response once: when it is run, or else after an HTTP server has dropped it without notice. */
+/**
+ * Frees the resources of a response once: when it is run, or else after an HTTP server has dropped it without notice.
+ */
 final class Release implements Runnable {
     private static final Cleaner CLEANER = Cleaner.create();
 

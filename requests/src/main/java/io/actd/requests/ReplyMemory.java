@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** The memory for one response. A step that finds too little of it is repeated when there is enough. For one step at a time. */
+/**
+ * The memory for one response. A step that finds too little of it is repeated when there is enough. For one step at a
+ * time.
+ */
 public final class ReplyMemory {
     private final Call call;
     private final MemoryBudgets.Reservation reservation;
@@ -29,8 +32,9 @@ public final class ReplyMemory {
     }
 
     /**
-     * Runs a step on this thread. If it throws because the reservation was denied, the call waits for that memory without holding any,
-     * and repeats the step on the pool for {@code work}. After any other failure the reservation is closed.
+     * Runs a step on this thread. If it throws because the reservation was denied, the call waits for that memory
+     * without holding any, and repeats the step on the pool for {@code work}. After any other failure the reservation
+     * is closed.
      */
     public <T> CompletableFuture<T> run(Operation.Work work, Supplier<T> step) {
         boolean repeated = reservation.bytes() > 0;
@@ -56,8 +60,8 @@ public final class ReplyMemory {
     }
 
     /**
-     * Returns whether a response in memory needs a reservation. A short one is left to its connection, unless the connections could
-     * not hold one of its size for each pending call.
+     * Returns whether a response in memory needs a reservation. A short one is left to its connection, unless the
+     * connections could not hold one of its size for each pending call.
      */
     static boolean isNeeded(Call call, long bytes) {
         if (bytes <= Call.CALL_BYTES || call.isNested()) return false;
@@ -77,7 +81,9 @@ public final class ReplyMemory {
         return new MessageBody(response.get(), reservation);
     }
 
-    /** Runs the step that measures a large response. Takes ownership of the reader, which must have this reservation. */
+    /**
+     * Runs the step that measures a large response. Takes ownership of the reader, which must have this reservation.
+     */
     CompletableFuture<ResponseBody> stream(ResponseReader reader, Operation.Work work) {
         return run(work, () -> StoredBody.of(reader, call)).whenComplete((body, failure) -> {
             if (failure != null) reader.close();

@@ -11,8 +11,8 @@ public interface RequestMetrics {
         Rpc NONE = new Rpc() {};
 
         /**
-         * Records the start of a call. Returns the value to pass to {@link #recordHandled}: a timestamp, or 0 if calls are
-         * not timed.
+         * Records the start of a call. Returns the value to pass to {@link #recordHandled}: a timestamp, or 0 if calls
+         * are not timed.
          */
         default long recordStarted() {
             return 0;

@@ -23,8 +23,8 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * The entry for every request of a member, whatever transport it came from. It runs {@link CallSteps} for each request, and holds what
- * the calls share.
+ * The entry for every request of a member, whatever transport it came from. It runs {@link CallSteps} for each request,
+ * and holds what the calls share.
  *
  * <p>Thread-safe. No method blocks. Futures and sources fail only with {@link RpcException}.
  */
@@ -80,15 +80,17 @@ public final class RequestProcessor {
     /**
      * Serves a client's unary call.
      *
-     * @param encoder turns the response, whose memory is reserved, into what the transport sends. It must not block, and must see to
-     *     the response's {@link ResponseBody#release}
+     * @param encoder turns the response, whose memory is reserved, into what the transport sends. It must not block,
+     *     and must see to the response's {@link ResponseBody#release}
      */
     public <Q extends Message, T> CompletableFuture<T> serve(
             RpcMethod<Q> method, Q request, Caller caller, Function<ResponseBody, T> encoder) {
         return new CallSteps(CallSteps.accept(this, method, request, caller)).serve(encoder);
     }
 
-    /** Like {@code serve}, for a client that does not enforce the deadline that it sends. A timer then fails the call. */
+    /**
+     * Like {@code serve}, for a client that does not enforce the deadline that it sends. A timer then fails the call.
+     */
     public <Q extends Message, T> CompletableFuture<T> serveUntilDeadline(
             RpcMethod<Q> method, Q request, Caller caller, Function<ResponseBody, T> encoder) {
         var call = CallSteps.accept(this, method, request, caller);
@@ -108,8 +110,8 @@ public final class RequestProcessor {
     }
 
     /**
-     * Like {@code serve}, for a transport that lets a watch write to its connection without a stream stage between. Apply the function
-     * once, when the response has begun. Its source writes all responses, and emits nothing.
+     * Like {@code serve}, for a transport that lets a watch write to its connection without a stream stage between.
+     * Apply the function once, when the response has begun. Its source writes all responses, and emits nothing.
      */
     public <Q extends Message> Function<ResponseWriter, Source<Void, NotUsed>> serveToWriter(
             RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
@@ -123,9 +125,10 @@ public final class RequestProcessor {
 
     private <Q extends Message> Source<ResponseBody, NotUsed> serveStream(
             RpcMethod<Q> method, Source<Q, NotUsed> requests, Call call) {
-        if (call.hasEnded() || !authenticator.needsVerification(call.caller()))
+        if (call.hasEnded() || !authenticator.needsVerification(call.caller())) {
             return requests.via(respondWhen(new CallSteps(call).admitStream(null), method, call))
                     .via(new StreamLifecycle(call));
+        }
         // The transport no longer accounts for a request that has arrived completely, so the call does while it waits.
         return requests.flatMapPrefix(1, first -> {
                     var admitted = new CallSteps(call).admitStream(Iterables.getFirst(first, method.prototype()));
@@ -155,11 +158,12 @@ public final class RequestProcessor {
     }
 
     private static <Q extends Message> Flow<Q, Q, NotUsed> observed(Observers observers) {
-        if (!observers.delaysRequests())
+        if (!observers.delaysRequests()) {
             return Flow.fromFunction(request -> {
                 observers.onRequest(request);
                 return request;
             });
+        }
         return Flow.<Q>create().mapAsync(1, request -> {
             var wait = observers.onRequest(request);
             return wait == null ? CompletableFuture.completedFuture(request) : wait.thenApply(done -> request);
@@ -167,8 +171,9 @@ public final class RequestProcessor {
     }
 
     /**
-     * Runs an operation for a part of this member, such as its health checker. It is limited like a client's call, but no listener
-     * sees it, and it also runs on a learner. A response with more than one key fails above 512 KiB. Dependent stages must not block.
+     * Runs an operation for a part of this member, such as its health checker. It is limited like a client's call, but
+     * no listener sees it, and it also runs on a learner. A response with more than one key fails above 512 KiB.
+     * Dependent stages must not block.
      *
      * @param term the only term in which this member may append a command, as its leader; 0 for any
      */
@@ -202,7 +207,10 @@ public final class RequestProcessor {
         return authenticator.client(caller);
     }
 
-    /** Records a request that has ended in the transport, because it was rejected for lack of memory or its client has gone. */
+    /**
+     * Records a request that has ended in the transport, because it was rejected for lack of memory or its client has
+     * gone.
+     */
     public void recordUnserved(io.actd.requests.scheduler.Flow flow, long queuedNanos, boolean rejected) {
         if (queuedNanos > 0) metrics.recordQueued(flow.priority(), queuedNanos);
         if (rejected) metrics.recordRejection(flow.priority());

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One response on its way to a client: a message in memory, or one that is {@link Streamed} from the store.
  *
- * <p>The response to a unary call owns its memory until its {@link #release} runs. The responses of a stream are accounted by the
- * stream, until the next one is pulled.
+ * <p>The response to a unary call owns its memory until its {@link #release} runs. The responses of a stream are
+ * accounted by the stream, until the next one is pulled.
  */
 public interface ResponseBody {
     /** The size of the parts in which a large message of a stream is handed to its connection. */
@@ -49,12 +49,17 @@ public interface ResponseBody {
         return format.message(this);
     }
 
-    /** Returns the protobuf encoding of a response that is not streamed. Once that is written, the body must not be used. */
+    /**
+     * Returns the protobuf encoding of a response that is not streamed. Once that is written, the body must not be
+     * used.
+     */
     default Encoding encoding() {
         return Encoding.of(message());
     }
 
-    /** Returns the whole response, for a caller that can afford its {@link #sizeBytes}. Blocking I/O if it is streamed. */
+    /**
+     * Returns the whole response, for a caller that can afford its {@link #sizeBytes}. Blocking I/O if it is streamed.
+     */
     default Message readAll() {
         return message();
     }
@@ -74,8 +79,8 @@ public interface ResponseBody {
     default void resize(int encodedBytes) {}
 
     /**
-     * Returns the action to run when the response has been sent or dropped; null if the body holds nothing. The action is
-     * idempotent, does not retain the response, and runs by itself if it becomes unreachable.
+     * Returns the action to run when the response has been sent or dropped; null if the body holds nothing. The action
+     * is idempotent, does not retain the response, and runs by itself if it becomes unreachable.
      */
     default @Nullable Runnable release() {
         return null;

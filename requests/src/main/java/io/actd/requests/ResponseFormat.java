@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 /**
  * The wire format of streamed responses: gRPC's frames, or lines of JSON. Thread-safe.
  *
- * <p>A watch response with events is put together from pieces, so that streams can share the encoding of the events: {@link #begin},
- * then {@link #events} any number of times with a {@link #separator} between them, then {@link #end}.
+ * <p>A watch response with events is put together from pieces, so that streams can share the encoding of the events:
+ * {@link #begin}, then {@link #events} any number of times with a {@link #separator} between them, then {@link #end}.
  */
 public interface ResponseFormat extends SharedEvents.Encoder {
     /** Returns whether clients expect each message of a stream in an HTTP/1.1 chunk or a WebSocket frame of its own. */
@@ -20,7 +20,10 @@ public interface ResponseFormat extends SharedEvents.Encoder {
     /** Encodes a message of a stream that is in memory, in one part or several. */
     List<Encoding> message(ResponseBody message);
 
-    /** Returns the function that converts each chunk of the protobuf encoding of a unary response with this type and length. */
+    /**
+     * Returns the function that converts each chunk of the protobuf encoding of a unary response with this type and
+     * length.
+     */
     UnaryOperator<Encoding> transcoder(Descriptor type, int sizeBytes);
 
     /**

@@ -9,7 +9,8 @@ public interface ResponseSink {
     /**
      * Encodes the bytes on this thread, into a buffer of the connection, and sends them.
      *
-     * @param remainingBytes how many bytes of the next writes belong to the same HTTP/1.1 chunk or WebSocket frame; 0 ends it
+     * @param remainingBytes how many bytes of the next writes belong to the same HTTP/1.1 chunk or WebSocket frame; 0
+     *     ends it
      * @return completes when more may be written, or fails with an {@link RpcException} if the client has gone
      */
     CompletableFuture<Void> write(Encoding bytes, long remainingBytes);

@@ -12,8 +12,9 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Writes the responses of one stream to its connection, as fast as the client reads them. Small responses share a buffer if the format
- * allows it. A large one takes several, so that a client which does not read holds no second copy of it. One batch at a time.
+ * Writes the responses of one stream to its connection, as fast as the client reads them. Small responses share a
+ * buffer if the format allows it. A large one takes several, so that a client which does not read holds no second copy
+ * of it. One batch at a time.
  */
 public final class ResponseWriter {
     /** A buffer ends with the part that makes it this large. */
@@ -38,8 +39,9 @@ public final class ResponseWriter {
     /** Splits bytes into parts of {@link ResponseBody#CHUNK_BYTES}, without copying them. */
     public static List<Encoding> split(byte[] bytes) {
         var parts = new ArrayList<Encoding>(1);
-        for (int at = 0; at < bytes.length; at += ResponseBody.CHUNK_BYTES)
+        for (int at = 0; at < bytes.length; at += ResponseBody.CHUNK_BYTES) {
             parts.add(Encoding.of(bytes, at, Math.min(ResponseBody.CHUNK_BYTES, bytes.length - at)));
+        }
         return parts;
     }
 
@@ -60,17 +62,18 @@ public final class ResponseWriter {
     }
 
     /**
-     * Writes responses in order. The future completes when the next batch may follow, and fails if the client has gone or the store
-     * cannot be read.
+     * Writes responses in order. The future completes when the next batch may follow, and fails if the client has gone
+     * or the store cannot be read.
      *
      * @param batch responses that are in memory, or a single one that is {@link ResponseBody.Streamed}
      */
     public synchronized CompletableFuture<Void> write(List<ResponseBody> batch) {
-        if (batch.getFirst() instanceof ResponseBody.Streamed stored)
+        if (batch.getFirst() instanceof ResponseBody.Streamed stored) {
             return stored.writeTo(sink, format)
                     .run(materializer)
                     .toCompletableFuture()
                     .thenApply(done -> null);
+        }
         if (!failed) responses.addAll(batch);
         return writeRest();
     }
@@ -81,8 +84,9 @@ public final class ResponseWriter {
             var written = writeBuffer();
             if (parts.isEmpty() && responses.isEmpty()) return written;
             // The future completes on an event loop, which is no place to encode a large response.
-            if (written.state() != Future.State.SUCCESS)
+            if (written.state() != Future.State.SUCCESS) {
                 return written.thenComposeAsync(done -> writeRest(), materializer.executionContext());
+            }
         }
     }
 

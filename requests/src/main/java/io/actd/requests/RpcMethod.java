@@ -35,7 +35,10 @@ public record RpcMethod<Q extends Message>(
         Flow<Q, ResponseBody, NotUsed> serve(Call call);
     }
 
-    /** Returns a method such as {@code ExtensionGrpc.getRevisionAtMethod()}, whose JSON path is then /v3/actd/revision-at. */
+    /**
+     * Returns a method such as {@code ExtensionGrpc.getRevisionAtMethod()}, whose JSON path is then
+     * /v3/actd/revision-at.
+     */
     public static <Q extends Message> RpcMethod<Q> of(
             io.grpc.MethodDescriptor<Q, ?> method, Function<Q, Operation> operation) {
         return forCaller(method, (request, caller) -> operation.apply(request));
@@ -76,7 +79,10 @@ public record RpcMethod<Q extends Message>(
         return operation.apply((Q) request, caller);
     }
 
-    /** Returns the parser for requests. It drops unknown fields, which take many times their size and would be replicated. */
+    /**
+     * Returns the parser for requests. It drops unknown fields, which take many times their size and would be
+     * replicated.
+     */
     @SuppressWarnings("unchecked") // a message's parser has the type of the message
     public Parser<Q> parser() {
         return DiscardUnknownFieldsParser.wrap((Parser<Q>) prototype.getParserForType());

@@ -27,7 +27,9 @@ record StoredBody(
         implements ResponseBody.Streamed {
     private static final int CHUNKS_PER_TASK = 3;
 
-    /** Measures the response, reserves the memory for its chunks, and then takes ownership of the reader. Blocking I/O. */
+    /**
+     * Measures the response, reserves the memory for its chunks, and then takes ownership of the reader. Blocking I/O.
+     */
     static ResponseBody of(ResponseReader reader, Call call) {
         long size = reader.prepare();
         if (size > Integer.MAX_VALUE) {

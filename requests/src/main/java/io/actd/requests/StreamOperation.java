@@ -10,8 +10,8 @@ public interface StreamOperation extends Operation {
     long STREAM_BYTES = 12 << 10;
 
     /**
-     * Returns the responses. The source may never be materialized, so anything that is acquired earlier must be released
-     * {@link Call#onClose with the call}, and the memory of responses {@link Call#releaseWhenSent after them}.
+     * Returns the responses. The source may never be materialized, so anything that is acquired earlier must be
+     * released {@link Call#onClose with the call}, and the memory of responses {@link Call#releaseWhenSent after them}.
      */
     Source<ResponseBody, NotUsed> open(Call call);
 

@@ -27,7 +27,10 @@ public sealed interface TokenProvider {
          */
         String issue(JwtClaims claims);
 
-        /** Checks the signature, unless the token is cached. This can take milliseconds, so it must not run on an event loop. */
+        /**
+         * Checks the signature, unless the token is cached. This can take milliseconds, so it must not run on an event
+         * loop.
+         */
         Verification verify(String token);
 
         /** Returns the result of an earlier {@link #verify} if it is still cached, or else null. It is quick. */

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The order of the steps, and the ways in which a call can end. The fixture checks that each way releases everything. */
+/**
+ * The order of the steps, and the ways in which a call can end. The fixture checks that each way releases everything.
+ */
 class CallStepsTest extends ProcessorFixture {
     private static final Function<ResponseBody, Message> FAILING_ENCODER = body -> {
         throw new RpcException(EtcdError.TOO_MANY_REQUESTS);

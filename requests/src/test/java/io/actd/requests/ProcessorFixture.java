@@ -65,8 +65,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A {@link RequestProcessor} on a real single member, without a transport. Time stands still unless the test advances it.
- * After each test, every call must have ended exactly once, and have released its memory and its permit.
+ * A {@link RequestProcessor} on a real single member, without a transport. Time stands still unless the test advances
+ * it. After each test, every call must have ended exactly once, and have released its memory and its permit.
  */
 abstract class ProcessorFixture {
     static final int MAX_REQUEST_BYTES = 256 << 10;

@@ -159,8 +159,9 @@ class ProposerTest extends ProcessorFixture {
         var txn = TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestPut(put("k", 0)));
         call(txn.addAllCompare(Collections.nCopies(10, compare)));
         txn.addAllCompare(Collections.nCopies(110, compare));
-        for (var repeated : List.of(txn, txn.clone().clearFailure()))
+        for (var repeated : List.of(txn, txn.clone().clearFailure())) {
             assertTrue(failureOf(send(repeated)).message().endsWith("the same keys too often"));
+        }
         assertEquals(17, writes());
     }
 

@@ -111,8 +111,9 @@ final class AppliedState implements State {
                 backend,
                 new SimpleTokens(
                         clock, environment.memory().of(SimpleTokens.MEMORY).limitBytes()));
-        if (backend.get(Bucket.META, CORRUPT) != null)
+        if (backend.get(Bucket.META, CORRUPT) != null) {
             backend.damage().markCorrupt("it was marked as corrupt before this start");
+        }
         for (var table : List.of(leases, cluster, alarms, auth)) tables.put(table.getClass(), table);
         for (var extension : options.extensions()) {
             var table = extension.load(new StateExtension.Source(backend, this, options, environment));
@@ -123,24 +124,29 @@ final class AppliedState implements State {
         }
     }
 
-    /** A member that ignored the records of an extension would apply commands differently from the members that have it. */
+    /**
+     * A member that ignored the records of an extension would apply commands differently from the members that have it.
+     */
     private static void requireKnownBuckets(BufferedBackend backend, Options options) {
         var unknown = EnumSet.allOf(Bucket.class);
         for (var known : NamedBucket.all(options.extensions())) {
-            if (!unknown.remove(known.bucket()))
+            if (!unknown.remove(known.bucket())) {
                 throw new IllegalStateException("two extensions use " + known.bucket());
+            }
         }
         for (var bucket : unknown) {
             try (var records = backend.scan(bucket, new byte[0], null)) {
-                if (records.next())
+                if (records.next()) {
                     throw new IllegalStateException("the store has records in bucket " + bucket.number()
                             + ", which belongs to an extension that this build of actd lacks");
+                }
             }
         }
     }
 
     /**
-     * Applies a command, with the checks that it declares. They depend only on the log, so all members agree. Writer thread only.
+     * Applies a command, with the checks that it declares. They depend only on the log, so all members agree. Writer
+     * thread only.
      *
      * @throws RequestException if it is rejected
      */
@@ -152,14 +158,20 @@ final class AppliedState implements State {
         });
     }
 
-    /** Returns the result that a step has kept for this entry. It never runs the command, which is not taken from the log. */
+    /**
+     * Returns the result that a step has kept for this entry. It never runs the command, which is not taken from the
+     * log.
+     */
     Result keptResult(InternalRaftRequest entry) {
         return applyFrom(0, entry, passed -> {
             throw new IllegalStateException("no step has kept the result");
         });
     }
 
-    /** Runs the checks that also apply to a retry, and returns the caller's permissions. Throws {@link RequestException}. */
+    /**
+     * Runs the checks that also apply to a retry, and returns the caller's permissions. Throws
+     * {@link RequestException}.
+     */
     Permissions check(Command command, InternalRaftRequest entry) {
         var alarm = alarms.check(command.policy().blockedBy());
         // A retry needs no space, so a step may answer it during NOSPACE.
@@ -185,7 +197,10 @@ final class AppliedState implements State {
         return effect;
     }
 
-    /** Buffers what the tables have held back, and the applied index. Returns false if no entry was applied since the last call. */
+    /**
+     * Buffers what the tables have held back, and the applied index. Returns false if no entry was applied since the
+     * last call.
+     */
     boolean prepareFlush() {
         extensionTables.forEach(Table::beforeFlush);
         return consistentIndex.writeIfAdvanced(backend);

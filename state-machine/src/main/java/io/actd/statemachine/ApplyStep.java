@@ -10,8 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decorates every command, like the appliers in etcd's {@code server/etcdserver/apply}. A step sees only the commands that have
- * passed the checks of alarms and permissions. What it decides must depend only on the log, so that all members agree.
+ * Decorates every command, like the appliers in etcd's {@code server/etcdserver/apply}. A step sees only the commands
+ * that have passed the checks of alarms and permissions. What it decides must depend only on the log, so that all
+ * members agree.
  *
  * <p>The first two methods run on every member. The other three run only on the member that proposes the command.
  */
@@ -19,7 +20,8 @@ public interface ApplyStep {
     /**
      * Runs a command by calling {@code next}, or answers it without running it. Writer thread only.
      *
-     * @param next runs the later steps and then the command. It throws if the command is rejected, which has changed nothing
+     * @param next runs the later steps and then the command. It throws if the command is rejected, which has changed
+     *     nothing
      * @throws io.actd.protocol.RequestException to reject the command
      */
     default Result apply(State state, InternalRaftRequest entry, Function<InternalRaftRequest, Result> next) {
@@ -45,8 +47,9 @@ public interface ApplyStep {
     default void prepare(State state, InternalRaftRequest.Builder entry, Command command, @Nullable RequestId id) {}
 
     /**
-     * Returns whether {@link #apply} would answer this entry without running its command. The proposer then admits it even if
-     * the member is out of space, and finds its response in an installed snapshot. It may run on any thread, and may read the store.
+     * Returns whether {@link #apply} would answer this entry without running its command. The proposer then admits it
+     * even if the member is out of space, and finds its response in an installed snapshot. It may run on any thread,
+     * and may read the store.
      */
     default boolean hasResult(State state, InternalRaftRequest entry) {
         return false;

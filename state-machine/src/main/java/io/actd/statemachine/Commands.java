@@ -54,7 +54,10 @@ public final class Commands {
 
     private Commands() {}
 
-    /** Returns the fields of an entry, other than its command, that neither the core nor one of these extensions acts on. */
+    /**
+     * Returns the fields of an entry, other than its command, that neither the core nor one of these extensions acts
+     * on.
+     */
     static List<FieldDescriptor> foreignFields(List<StateExtension> extensions) {
         return InternalRaftRequest.getDescriptor().getFields().stream()
                 .filter(field -> field.getContainingOneof() == null && !CORE_FIELDS.contains(field.getNumber()))

@@ -15,7 +15,9 @@ public final class ConsistentIndex {
     static final byte[] CONSISTENT_INDEX = RecordCodec.utf8("consistent_index");
     static final byte[] TERM = RecordCodec.utf8("term");
 
-    /** [persistent] index of the last applied entry, monotonic; written last, so a reader that sees it sees the effects. */
+    /**
+     * [persistent] index of the last applied entry, monotonic; written last, so a reader that sees it sees the effects.
+     */
     private volatile long index;
     /** [persistent] its term. */
     private volatile long term;

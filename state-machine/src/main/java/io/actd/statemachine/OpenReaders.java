@@ -4,8 +4,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The readers that hold a view of the store for as long as a client wants. They are closed before the store, which would otherwise
- * stay open and locked until the process ends. Thread-safe.
+ * The readers that hold a view of the store for as long as a client wants. They are closed before the store, which
+ * would otherwise stay open and locked until the process ends. Thread-safe.
  */
 public final class OpenReaders {
     /** A reader that any thread may close, also repeatedly. */

@@ -35,7 +35,8 @@ public record Proposals(StateView view) {
     }
 
     /**
-     * Evaluates a command for which this member has no space, and returns whether it is a reason to raise NOSPACE. Blocking I/O.
+     * Evaluates a command for which this member has no space, and returns whether it is a reason to raise NOSPACE.
+     * Blocking I/O.
      *
      * @throws RequestException if the command would be rejected anyway
      */

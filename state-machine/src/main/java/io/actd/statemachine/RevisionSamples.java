@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The revision of the store after some recent entries. For each power of two, it keeps the last entry whose index is an odd multiple of it.
- * Two members therefore have an index in common, even if one is thousands of entries behind the other. Thread-safe.
+ * The revision of the store after some recent entries. For each power of two, it keeps the last entry whose index is an
+ * odd multiple of it. Two members therefore have an index in common, even if one is thousands of entries behind the
+ * other. Thread-safe.
  */
 final class RevisionSamples {
     private static final int SAMPLES = 20;

@@ -11,11 +11,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a feature adds to the replicated state: a {@link Table} in a bucket of its own, its commands, and its part in applying
- * all commands. An instance has no state, because it serves every store in the process.
+ * What a feature adds to the replicated state: a {@link Table} in a bucket of its own, its commands, and its part in
+ * applying all commands. An instance has no state, because it serves every store in the process.
  *
- * <p>All members must have the same extensions, in the same order. A member refuses to open a store that has records in the
- * bucket of an extension that it lacks, and it stops at an entry whose command or fields none of its extensions knows.
+ * <p>All members must have the same extensions, in the same order. A member refuses to open a store that has records in
+ * the bucket of an extension that it lacks, and it stops at an entry whose command or fields none of its extensions
+ * knows.
  */
 public interface StateExtension {
     /**
@@ -25,14 +26,17 @@ public interface StateExtension {
      */
     record Source(BufferedBackend backend, State state, StateMachine.Options options, Environment environment) {}
 
-    /** Returns the bucket in which the table keeps its records. Snapshots, backups and restores include it. Null if there is no table. */
+    /**
+     * Returns the bucket in which the table keeps its records. Snapshots, backups and restores include it. Null if
+     * there is no table.
+     */
     default @Nullable NamedBucket bucket() {
         return null;
     }
 
     /**
-     * Loads the table when a store is opened or received from the leader. {@link State#table} then finds it by its class.
-     * Blocking I/O.
+     * Loads the table when a store is opened or received from the leader. {@link State#table} then finds it by its
+     * class. Blocking I/O.
      *
      * @throws IllegalStateException if a record is malformed
      */
@@ -41,8 +45,9 @@ public interface StateExtension {
     }
 
     /**
-     * Returns a new listener for a store that is about to be loaded, or null. It sees each stored change during the load, or else
-     * restores what it has saved in a checkpoint. It then sees each write, so it needs no records of its own. {@link State#table} finds it by its class.
+     * Returns a new listener for a store that is about to be loaded, or null. It sees each stored change during the
+     * load, or else restores what it has saved in a checkpoint. It then sees each write, so it needs no records of its
+     * own. {@link State#table} finds it by its class.
      */
     default @Nullable WriteListener newWriteListener() {
         return null;

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * The replicated state machine: key-values, leases, alarms, members, cluster version and users. Applying the same
  * entries in the same order gives the same state and the same results on every member.
  *
- * <p>This class is for the one writer thread, which applies entries, flushes them and installs snapshots. All other code gets the
- * {@link #view}. Only that method, {@link #load} and {@link #mustReleaseIndex} are thread-safe.
+ * <p>This class is for the one writer thread, which applies entries, flushes them and installs snapshots. All other
+ * code gets the {@link #view}. Only that method, {@link #load} and {@link #mustReleaseIndex} are thread-safe.
  */
 public final class StateMachine implements AutoCloseable {
     /**
@@ -94,7 +94,10 @@ public final class StateMachine implements AutoCloseable {
         return new StateMachine(backend, environment, options, headers);
     }
 
-    /** Returns an empty state that is corrupt, in place of a store that cannot be loaded. It is at the WAL's last snapshot record. */
+    /**
+     * Returns an empty state that is corrupt, in place of a store that cannot be loaded. It is at the WAL's last
+     * snapshot record.
+     */
     public static StateMachine withoutStore(
             SnapshotMetadata snapshot,
             String reason,
@@ -149,8 +152,9 @@ public final class StateMachine implements AutoCloseable {
             var loaded = AppliedState.load(other, environment, options, headers);
             // A resumed transfer leaves garbage, for which the first write through this member would raise NOSPACE.
             boolean nearQuota = options.quotaBytes() > 0 && other.sizeBytes() > options.quotaBytes() / 10 * 9;
-            if (nearQuota && loaded.store.space().isFragmented(true))
+            if (nearQuota && loaded.store.space().isFragmented(true)) {
                 loaded.store.space().defragment(true, nanos -> {});
+            }
             otherStores.add(other);
             return new LoadedStore(loaded);
         } catch (Throwable failure) {
@@ -159,7 +163,10 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** Returns whether the key index is larger than {@link #REPLACED_INDEX}, so that the writer should free it before another is loaded. */
+    /**
+     * Returns whether the key index is larger than {@link #REPLACED_INDEX}, so that the writer should free it before
+     * another is loaded.
+     */
     public boolean mustReleaseIndex() {
         return !view.store().isIndexReleased()
                 && view.store().indexBytes()
@@ -195,8 +202,8 @@ public final class StateMachine implements AutoCloseable {
      * Applies the next entry, whose index must be {@code appliedIndex() + 1}. Client errors are returned as values. Any
      * exception but the following is fatal for this member.
      *
-     * @throws CorruptStoreException if the entry needs damaged data. After a {@link DamagedRecordException} nothing has changed, and the
-     *     entry must be applied again after the repair. Otherwise the state is corrupt
+     * @throws CorruptStoreException if the entry needs damaged data. After a {@link DamagedRecordException} nothing has
+     *     changed, and the entry must be applied again after the repair. Otherwise the state is corrupt
      */
     public ApplyResult apply(Entry entry) {
         var consistentIndex = view.current.consistentIndex;
@@ -210,8 +217,9 @@ public final class StateMachine implements AutoCloseable {
                 case CONF_CHANGE -> applyConfChange(entry.payload());
             };
         } catch (CorruptStoreException e) {
-            if (!(e instanceof DamagedRecordException))
+            if (!(e instanceof DamagedRecordException)) {
                 view.store().damage().markCorrupt(String.valueOf(e.getMessage()));
+            }
             view.applyingSinceNanos.setRelease(0);
             throw e;
         }
@@ -275,7 +283,8 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /**
-     * Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new or the store is corrupt.
+     * Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new or the
+     * store is corrupt.
      *
      * @param mayRun whether the batch may become durable, which on a member means that the WAL has its entries (ADR 24)
      * @throws IllegalStateException if the previous flush has not completed
@@ -287,14 +296,17 @@ public final class StateMachine implements AutoCloseable {
     /**
      * Makes everything applied so far durable. On a member, the WAL must have those entries. Blocking I/O.
      *
-     * @return false if the store cannot be written: it is corrupt, its index is freed, or an entry or an earlier flush has failed
+     * @return false if the store cannot be written: it is corrupt, its index is freed, or an entry or an earlier flush
+     *     has failed
      * @throws java.io.UncheckedIOException if the disk fails
      */
     public boolean flush() {
         // The changes of an entry that has failed halfway must not become durable, and a flush may need the index.
         if (view.applyingSinceNanos.get() != 0
                 || view.isCorrupt()
-                || view.store().isIndexReleased()) return false;
+                || view.store().isIndexReleased()) {
+            return false;
+        }
         view.current.prepareFlush();
         return view.current.backend.flushAll();
     }
@@ -302,7 +314,8 @@ public final class StateMachine implements AutoCloseable {
     /**
      * Returns the result with which a step would answer this command without running it.
      *
-     * @return null if there is none, or if the command would be rejected now, which says nothing about its first attempt
+     * @return null if there is none, or if the command would be rejected now, which says nothing about its first
+     *     attempt
      */
     public @Nullable ApplyResult keptResult(CommandPayload payload) {
         var state = view.current;
@@ -317,7 +330,9 @@ public final class StateMachine implements AutoCloseable {
         return execute(payload.requestId(), 0, CommandCase.COMMAND_NOT_SET, () -> state.keptResult(entry));
     }
 
-    /** Closes the store, which loses what is not {@linkplain #flush flushed}. Call it after the last read has finished. */
+    /**
+     * Closes the store, which loses what is not {@linkplain #flush flushed}. Call it after the last read has finished.
+     */
     @Override
     public void close() {
         try (var closer = Closer.create()) {

@@ -13,9 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * The state of a {@link StateMachine}, as everyone but its writer sees it. Thread-safe, and still valid after a snapshot is installed.
+ * The state of a {@link StateMachine}, as everyone but its writer sees it. Thread-safe, and still valid after a
+ * snapshot is installed.
  *
- * <p>{@link #read} serves queries, {@link #proposals} prepares commands for the log, and {@link #maintenance} works on the store as a whole.
+ * <p>{@link #read} serves queries, {@link #proposals} prepares commands for the log, and {@link #maintenance} works on
+ * the store as a whole.
  */
 public final class StateView {
     /** Installing a snapshot replaces it. */
@@ -55,8 +57,9 @@ public final class StateView {
             } catch (BackendClosedException e) {
                 if (used == current) throw e;
             } catch (ReadCompactedException e) {
-                if (used.store.compactedRevision() == compacted)
+                if (used.store.compactedRevision() == compacted) {
                     throw new IllegalStateException("a record is missing", e);
+                }
             }
         }
     }

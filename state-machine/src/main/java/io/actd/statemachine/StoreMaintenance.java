@@ -96,7 +96,10 @@ public record StoreMaintenance(StateView view) {
         return view.current.revisionSamples.byIndex();
     }
 
-    /** Durably marks this store as corrupt, for a fault that its checksums would not reveal after a restart. Blocking I/O. */
+    /**
+     * Durably marks this store as corrupt, for a fault that its checksums would not reveal after a restart. Blocking
+     * I/O.
+     */
     public void markCorrupt(String reason) {
         view.current.markCorrupt(reason);
     }

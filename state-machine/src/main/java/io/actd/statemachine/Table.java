@@ -4,11 +4,11 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.statemachine.operation.State;
 
 /**
- * The replicated state of a {@link StateExtension} in one store. Only the writer thread modifies a table, while it applies an
- * entry. Any thread may read it.
+ * The replicated state of a {@link StateExtension} in one store. Only the writer thread modifies a table, while it
+ * applies an entry. Any thread may read it.
  *
- * <p>A table stores a change by putting a record into its bucket of the {@code BufferedBackend}. The next flush writes the
- * records of all tables and the applied index atomically, so a table needs no recovery of its own.
+ * <p>A table stores a change by putting a record into its bucket of the {@code BufferedBackend}. The next flush writes
+ * the records of all tables and the applied index atomically, so a table needs no recovery of its own.
  *
  * <p>No memory budget counts the heap of a table, so a table must limit itself to a few megabytes.
  */

@@ -50,8 +50,9 @@ class CommandCostTest {
         var fill = txn();
         for (long lease = 1; lease <= 3; lease++) {
             machine.grant(lease, 60);
-            for (int i = 0; i < (lease == 2 ? Command.MANY_KEYS : 1000); i++)
+            for (int i = 0; i < (lease == 2 ? Command.MANY_KEYS : 1000); i++) {
                 fill.addSuccess(op(put(lease + "/" + i, "").setLease(lease)));
+            }
         }
         machine.txn(fill);
         for (long lease = 0; lease <= 4; lease++) {

@@ -241,8 +241,9 @@ class InstalledStoreTest {
             leader.log.forEach(sender::apply);
             sender.flush();
             sender.view().store().checkpoint().saveBeforeClose();
-            if (checkpoint == Checkpoint.DAMAGED)
+            if (checkpoint == Checkpoint.DAMAGED) {
                 Files.write(directory.resolve("db/checkpoint/index"), new byte[20], StandardOpenOption.WRITE);
+            }
             try (var snapshot = SnapshotEncoder.of(sender.view(), StateMachineFixture.CLUSTER_ID, 64)) {
                 receiver.install(received(directories, receiver, snapshot)).close();
             }

@@ -63,16 +63,10 @@ public final class RandomCommands {
 
     private PutRequest put() {
         var put = PutRequest.newBuilder().setKey(key()).setPrevKv(chance(30));
-        if (chance(15)) {
-            put.setIgnoreValue(true);
-        } else {
-            put.setValue(value());
-        }
-        if (chance(15)) {
-            put.setIgnoreLease(true);
-        } else if (chance(40)) {
-            put.setLease(1 + below(LEASES));
-        }
+        if (chance(15)) put.setIgnoreValue(true);
+        else put.setValue(value());
+        if (chance(15)) put.setIgnoreLease(true);
+        else if (chance(40)) put.setLease(1 + below(LEASES));
         return put.build();
     }
 
@@ -100,10 +94,12 @@ public final class RandomCommands {
     private RequestOp op(long revision, int depth) {
         int dice = below(depth > 0 ? 10 : 8);
         if (dice < 3) return RequestOp.newBuilder().setRequestPut(put()).build();
-        if (dice < 5)
+        if (dice < 5) {
             return RequestOp.newBuilder().setRequestDeleteRange(delete()).build();
-        if (dice < 8)
+        }
+        if (dice < 8) {
             return RequestOp.newBuilder().setRequestRange(range(revision)).build();
+        }
         return RequestOp.newBuilder().setRequestTxn(txn(revision, depth - 1)).build();
     }
 

@@ -72,7 +72,9 @@ final class ReferenceStore {
 
     List<ByteString> keysOf(long leaseId) {
         var keys = new ArrayList<ByteString>();
-        for (var kv : now.values()) if (kv.getLease() == leaseId) keys.add(kv.getKey());
+        for (var kv : now.values()) {
+            if (kv.getLease() == leaseId) keys.add(kv.getKey());
+        }
         return keys;
     }
 
@@ -157,8 +159,9 @@ final class ReferenceStore {
 
     private LeaseRevokeResponse revoke(long id) {
         checkKnown(id);
-        for (var key : keysOf(id))
+        for (var key : keysOf(id)) {
             execute(DeleteRangeRequest.newBuilder().setKey(key).build());
+        }
         leases.remove(id);
         commit();
         return LeaseRevokeResponse.newBuilder()
@@ -200,8 +203,9 @@ final class ReferenceStore {
         var response = TxnResponse.newBuilder().setSucceeded(holds(txn, before));
         for (var op : branch(txn, before)) {
             var responseOp = ResponseOp.newBuilder();
-            if (op.hasRequestRange())
+            if (op.hasRequestRange()) {
                 responseOp.setResponseRange(range(op.getRequestRange()).setHeader(inside()));
+            }
             if (op.hasRequestPut()) {
                 checkKept(op.getRequestPut(), now);
                 responseOp.setResponsePut(execute(op.getRequestPut()).setHeader(inside()));
@@ -267,10 +271,12 @@ final class ReferenceStore {
         for (var kv : all) {
             if (request.getMinModRevision() != 0 && kv.getModRevision() < request.getMinModRevision()) continue;
             if (request.getMaxModRevision() != 0 && kv.getModRevision() > request.getMaxModRevision()) continue;
-            if (request.getMinCreateRevision() != 0 && kv.getCreateRevision() < request.getMinCreateRevision())
+            if (request.getMinCreateRevision() != 0 && kv.getCreateRevision() < request.getMinCreateRevision()) {
                 continue;
-            if (request.getMaxCreateRevision() != 0 && kv.getCreateRevision() > request.getMaxCreateRevision())
+            }
+            if (request.getMaxCreateRevision() != 0 && kv.getCreateRevision() > request.getMaxCreateRevision()) {
                 continue;
+            }
             keyValues.add(kv);
         }
         var unsigned = ByteString.unsignedLexicographicalComparator();
@@ -284,13 +290,14 @@ final class ReferenceStore {
                 };
         keyValues.sort(request.getSortOrder() == SortOrder.DESCEND ? Collections.reverseOrder(order) : order);
         for (var kv : keyValues) {
-            if (request.getLimit() > 0 && response.getKvsCount() == request.getLimit()) {
-                return response.setMore(true);
-            }
-            if (!request.getKeysOnly()) response.addKvs(kv);
-            else if (request.getSortTargetValue() == 4)
+            if (request.getLimit() > 0 && response.getKvsCount() == request.getLimit()) return response.setMore(true);
+            if (!request.getKeysOnly()) {
+                response.addKvs(kv);
+            } else if (request.getSortTargetValue() == 4) {
                 response.addKvs(kv.toBuilder().clearValue());
-            else response.addKvs(kv.toBuilder().clearValue().clearLease());
+            } else {
+                response.addKvs(kv.toBuilder().clearValue().clearLease());
+            }
         }
         return response;
     }

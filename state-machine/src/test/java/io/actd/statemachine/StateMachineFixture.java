@@ -81,8 +81,9 @@ public final class StateMachineFixture implements AutoCloseable {
     private static Disk noDisk() {
         return (Disk) Proxy.newProxyInstance(
                 StateMachineFixture.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("readInParallel"))
+                    if (method.getName().equals("readInParallel")) {
                         return InvocationHandler.invokeDefault(proxy, method, arguments);
+                    }
                     throw new AssertionError("the state machine used the disk: " + method);
                 });
     }

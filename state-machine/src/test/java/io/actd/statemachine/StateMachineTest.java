@@ -177,8 +177,9 @@ class StateMachineTest {
                 int all = hash();
                 long revision = machine.state().store().revision();
                 var leases = machine.state().leases().all();
-                if (commands.below(2) == 0)
+                if (commands.below(2) == 0) {
                     machine.writer().beginFlush(() -> true); // a flush batch that never reaches the backend
+                }
                 var repeated = machine.crash();
                 var at = "seed " + seed + " step " + step;
                 var results = machine.results();

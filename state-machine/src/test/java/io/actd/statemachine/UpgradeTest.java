@@ -112,7 +112,10 @@ class UpgradeTest {
                 failure.getMessage());
     }
 
-    /** If this fails, a member of that release would stop at an entry which the cluster allows. Add a feature for the new command or field. */
+    /**
+     * If this fails, a member of that release would stop at an entry which the cluster allows. Add a feature for the
+     * new command or field.
+     */
     @Test
     void featuresOfTheLastRelease_coverOnlyTheFieldsThatItKnows() {
         var released = ServerVersion.parse("3.7.0+13.actd-0.2.0");
@@ -122,8 +125,10 @@ class UpgradeTest {
                 .map(field -> field.getNumber())
                 .sorted();
         assertEquals(
-                "[1, 3, 4, 5, 6, 7, 8, 9, 10, 11, 100, 200, 201, 202, 203, 204, 205, 206, 207, 208, 209, 210, 1000, 1011, 1012, 1013, "
-                        + "1100, 1101, 1102, 1103, 1104, 1105, 1106, 1107, 1200, 1201, 1202, 1203, 1204, 1300, 1301, 1302, 9900]",
+                "[1, 3, 4, 5, 6, 7, 8, 9, 10, 11, 100, 200, 201, 202, 203, 204, 205,"
+                        + " 206, 207, 208, 209, 210, 1000, 1011, 1012, 1013, "
+                        + "1100, 1101, 1102, 1103, 1104, 1105, 1106, 1107, 1200, 1201,"
+                        + " 1202, 1203, 1204, 1300, 1301, 1302, 9900]",
                 allowed.toList().toString());
     }
 

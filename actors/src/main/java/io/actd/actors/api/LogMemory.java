@@ -4,8 +4,8 @@ import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.environment.MemoryBudgets.Part;
 
 /**
- * The parts of {@link Budget#LOG}, in the order in which a command passes them. Each stage has its own limit, because it
- * must be able to drain the stage before it.
+ * The parts of {@link Budget#LOG}, in the order in which a command passes them. Each stage has its own limit, because
+ * it must be able to drain the stage before it.
  */
 public final class LogMemory {
     /** Commands that were accepted from clients and have no response yet. */

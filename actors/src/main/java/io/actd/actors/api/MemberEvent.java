@@ -8,16 +8,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that has happened to a member, as a {@link MemberListener} receives it. All events are rare: ordinary reads and writes
- * cause none.
+ * Something that has happened to a member, as a {@link MemberListener} receives it. All events are rare: ordinary reads
+ * and writes cause none.
  *
- * <p>An event with an {@link Entry} is delivered by the applier directly after that entry, so the listener sees the state that the entry
- * has left. After a restart, the entries that the store had not flushed are applied and reported again.
+ * <p>An event with an {@link Entry} is delivered by the applier directly after that entry, so the listener sees the
+ * state that the entry has left. After a restart, the entries that the store had not flushed are applied and reported
+ * again.
  */
 public sealed interface MemberEvent {
     /**
-     * The member has opened its store and has not applied anything yet. This is the first event. The member's actors do not run yet, so
-     * the listener may only read from {@code member}.
+     * The member has opened its store and has not applied anything yet. This is the first event. The member's actors do
+     * not run yet, so the listener may only read from {@code member}.
      */
     record Opened(ReadApi member, String name) implements MemberEvent {}
 
@@ -37,7 +38,10 @@ public sealed interface MemberEvent {
      */
     record ElectionStarted(long term, boolean isTransfer) implements MemberEvent {}
 
-    /** The member tries to hand over its leadership. The attempt may fail, for example if the member does not lead any more. */
+    /**
+     * The member tries to hand over its leadership. The attempt may fail, for example if the member does not lead any
+     * more.
+     */
     record TransferStarted(TransferReason reason) implements MemberEvent {}
 
     /** The member has become much slower than the others for this reason, or with null no longer is. */
@@ -77,12 +81,15 @@ public sealed interface MemberEvent {
     /** A peer has shut down gracefully. */
     record PeerLeft(PeerProto.Leaving lastMessage) implements MemberEvent {}
 
-    /** A member of another cluster, or of another incarnation of this one, has answered at these peer URLs or has claimed them. */
+    /**
+     * A member of another cluster, or of another incarnation of this one, has answered at these peer URLs or has
+     * claimed them.
+     */
     record OtherIncarnationSeen(List<String> peerUrls) implements MemberEvent {}
 
     /**
-     * An event that an extension has published for other extensions. It is a message of the module {@code protocol}, so that the
-     * extensions do not have to import each other.
+     * An event that an extension has published for other extensions. It is a message of the module {@code protocol}, so
+     * that the extensions do not have to import each other.
      */
     record FromExtension(Message message) implements MemberEvent {}
 }

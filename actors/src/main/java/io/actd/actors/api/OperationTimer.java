@@ -33,7 +33,10 @@ public final class OperationTimer {
         return running ? clock.nanoTime() - startNanos : 0;
     }
 
-    /** Returns the mean duration since the last call, or that of the current operation if it is longer; empty if there were no operations. */
+    /**
+     * Returns the mean duration since the last call, or that of the current operation if it is longer; empty if there
+     * were no operations.
+     */
     public synchronized OptionalLong takeMeanNanos() {
         if (count == 0 && !running) return OptionalLong.empty();
         long mean = totalNanos / Math.max(1, count);

@@ -56,12 +56,14 @@ public interface ReadApi {
     MemoryBudgets memory();
 
     /**
-     * Completes on an actor's thread once the records below the compacted revision are durably removed (spec C-3). Like {@link #afterFlush},
-     * it fails with the error {@code STOPPED} if the member has already stopped.
+     * Completes on an actor's thread once the records below the compacted revision are durably removed (spec C-3). Like
+     * {@link #afterFlush}, it fails with the error {@code STOPPED} if the member has already stopped.
      */
     CompletionStage<Done> afterCompaction();
 
-    /** Completes on an actor's thread once everything applied so far is flushed to the backend, or the store is corrupt. */
+    /**
+     * Completes on an actor's thread once everything applied so far is flushed to the backend, or the store is corrupt.
+     */
     CompletionStage<Done> afterFlush();
 
     long memberId();

@@ -6,9 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A read that waits until its index is applied. Exactly one of the two methods is called, once; neither may throw. */
 public interface ReadTask {
-    /**
-     * Performs the read against a sufficiently fresh state. Runs on a dispatcher thread and must not block.
-     */
+    /** Performs the read against a sufficiently fresh state. Runs on a dispatcher thread and must not block. */
     void run();
 
     /** Reports that the read cannot be served. Must not block. */

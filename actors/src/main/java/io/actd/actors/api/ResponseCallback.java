@@ -14,7 +14,9 @@ public interface ResponseCallback {
     /** Receives the response or the error. It may run before the method that took this callback has returned. */
     void complete(Outcome outcome);
 
-    /** Makes a request with a new callback, and returns its response. The future fails with {@link RequestException}. */
+    /**
+     * Makes a request with a new callback, and returns its response. The future fails with {@link RequestException}.
+     */
     static <R extends Message> CompletableFuture<R> ask(Consumer<ResponseCallback> request, Class<R> responseType) {
         var response = new CompletableFuture<R>();
         request.accept(outcome -> {

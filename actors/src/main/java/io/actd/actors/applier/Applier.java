@@ -40,10 +40,11 @@ import org.slf4j.LoggerFactory;
  * Applies committed entries in order, publishes their events and responds to the waiting clients.
  *
  * <p>Only the {@code RaftNode} sends to it. The proposal limit also bounds the entries queued here. Applied records
- * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk after the flush interval,
- * or sooner if it exceeds {@link #FLUSH_BYTES} or something waits for it. Applying pauses while a slow disk keeps {@link LogMemory#UNFLUSHED} exhausted.
- * Entries may arrive before they are in the local WAL. A flush then waits here until they are (ADR 24).
- * An entry that needs damaged data waits for a repair or a snapshot (ADR 25). Any other failure fails the {@code RaftNode}.
+ * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk after the flush interval, or
+ * sooner if it exceeds {@link #FLUSH_BYTES} or something waits for it. Applying pauses while a slow disk keeps
+ * {@link LogMemory#UNFLUSHED} exhausted. Entries may arrive before they are in the local WAL. A flush then waits here
+ * until they are (ADR 24). An entry that needs damaged data waits for a repair or a snapshot (ADR 25). Any other
+ * failure fails the {@code RaftNode}.
  */
 public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     /** The dispatcher for this actor, which blocks. */
@@ -78,7 +79,9 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
      */
     public record Install(ReceivedSnapshot snapshot) implements Command {}
 
-    /** Frees the key index, to make room for that of a snapshot. Nothing is applied or flushed until {@link Install}. */
+    /**
+     * Frees the key index, to make room for that of a snapshot. Nothing is applied or flushed until {@link Install}.
+     */
     public record ReleaseIndex() implements Command {}
 
     /** Run these reads once {@code index} is applied. */
@@ -123,7 +126,10 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     /** The store durably holds all entries up to {@code snapshot}. */
     public record StoreDurable(SnapshotMetadata snapshot) implements Report {}
 
-    /** Asks for {@link Persisted} once the WAL durably holds all entries up to {@code index}. It replaces an earlier request. */
+    /**
+     * Asks for {@link Persisted} once the WAL durably holds all entries up to {@code index}. It replaces an earlier
+     * request.
+     */
     public record AwaitPersisted(long index) implements Report {}
 
     /** An installed snapshot may contain the commands of these pending requests, which are then never applied here. */
@@ -261,8 +267,9 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
             releaseReads();
             recordMemory();
             flushIfDue();
-            if (!timers.isTimerActive(new FlushDue()))
+            if (!timers.isTimerActive(new FlushDue())) {
                 timers.startSingleTimer(new FlushDue(), dependencies.flushInterval());
+            }
         }
     }
 
@@ -325,8 +332,9 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
             flushDue |= applied.compacted() || changed != null;
         }
         if (!events.isEmpty()) dependencies.watchHub().tell(new WatchHub.Published(events));
-        if (state.store().compactedRevision() > compactedBefore)
+        if (state.store().compactedRevision() > compactedBefore) {
             dependencies.watchHub().tell(new WatchHub.Compacted());
+        }
         if (!leaseChanges.isEmpty()) dependencies.lessor().tell(new Lessor.Changed(leaseChanges));
         owner.tell(new AppliedTo(state.appliedIndex(), changed));
         completions.forEach(Runnable::run);
@@ -360,13 +368,14 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     }
 
     private void recordLatency(ApplyResult applied, long applyNanos) {
-        if (applied.command() != CommandCase.COMMAND_NOT_SET)
+        if (applied.command() != CommandCase.COMMAND_NOT_SET) {
             dependencies
                     .metrics()
                     .applied(
                             Commands.name(applied.command()),
                             !(applied.outcome() instanceof Outcome.Failure),
                             applyNanos);
+        }
     }
 
     private void onInstall(ReceivedSnapshot snapshot) {

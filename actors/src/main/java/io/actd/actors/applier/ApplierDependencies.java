@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param pending the local requests that wait for their entries
  * @param readExecutor runs reads whose index is applied
  * @param flushInterval see {@code MemberConfig}
- * @param onStoreChanged receives the store's fault whenever that changes or a snapshot is installed, before any waiting call continues
+ * @param onStoreChanged receives the store's fault whenever that changes or a snapshot is installed, before any waiting
+ *     call continues
  */
 public record ApplierDependencies(
         StateMachine machine,

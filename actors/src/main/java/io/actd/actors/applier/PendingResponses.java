@@ -132,8 +132,9 @@ public final class PendingResponses {
     }
 
     /**
-     * Keeps the commands submitted up to {@code term} from being proposed to a later leader, because an installed snapshot may contain
-     * their effects. They can still be resent to the same leader, which drops duplicates. Returns their request ids.
+     * Keeps the commands submitted up to {@code term} from being proposed to a later leader, because an installed
+     * snapshot may contain their effects. They can still be resent to the same leader, which drops duplicates. Returns
+     * their request ids.
      */
     List<Long> disableRetriesUpTo(long term) {
         var requestIds = new ArrayList<Long>();

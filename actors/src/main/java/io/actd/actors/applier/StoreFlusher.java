@@ -30,12 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the store to disk: flushes the write buffer for the {@link Applier}, removes compacted records, and saves checkpoints of
- * the key index.
+ * Writes the store to disk: flushes the write buffer for the {@link Applier}, removes compacted records, and saves
+ * checkpoints of the key index.
  *
  * <p>The applier sends at most one {@link Flush} at a time. Compactions and checkpoints run in small steps with pauses
- * in between, so a flush waits for one step at most. A replaced store is closed after its last reader has finished,
- * and then deleted. Runs on the blocking dispatcher. A failure other than damage stops the member.
+ * in between, so a flush waits for one step at most. A replaced store is closed after its last reader has finished, and
+ * then deleted. Runs on the blocking dispatcher. A failure other than damage stops the member.
  */
 public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Command> {
     /** The dispatcher for this actor, which blocks. */
@@ -201,8 +201,9 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
     private void scheduleCheckpoint() {
         long delayNanos = state.store().checkpoint().delayNanos();
         long dueNanos = clock.nanoTime() + delayNanos;
-        if (delayNanos < 0 || (timers.isTimerActive(new SaveCheckpoint()) && dueNanos - checkpointDueNanos >= 0))
+        if (delayNanos < 0 || (timers.isTimerActive(new SaveCheckpoint()) && dueNanos - checkpointDueNanos >= 0)) {
             return;
+        }
         checkpointDueNanos = dueNanos;
         timers.startSingleTimer(
                 new SaveCheckpoint(), Duration.ofNanos(delayNanos).plus(CHECKPOINT_PAUSE));
@@ -246,8 +247,9 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
     private void onReplaced(Replaced replaced) {
         var name = currentName;
         // The snapshot may have taken the directory of a store that could not be loaded.
-        if (!name.equals(replaced.name()))
+        if (!name.equals(replaced.name())) {
             getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name));
+        }
         currentName = replaced.name();
         flushedIndex = 0;
         unflushedCompactionIndex = 0;
@@ -329,10 +331,13 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
         var space = state.store().space();
         boolean outOfSpace =
                 state.alarms().any(AlarmType.NOSPACE) || state.maintenance().exceedsQuota(1);
-        if (space.reclaimableBytes() > space.maxWastedBytes()) defragment(true);
+        if (space.reclaimableBytes() > space.maxWastedBytes()) {
+            defragment(true);
+        }
         // Garbage is cheaper to keep than to free, as long as the store fills less than half of its quota.
-        else if (space.isFragmented(outOfSpace))
+        else if (space.isFragmented(outOfSpace)) {
             defragment(outOfSpace || state.maintenance().exceedsQuota(space.sizeBytes()));
+        }
     }
 
     /**
@@ -362,8 +367,10 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
     private void onDefragmented(@Nullable Throwable failure) {
         defragmenting = false;
         if (failure != null
-                && !(failure instanceof BackendClosedException || failure.getCause() instanceof BackendClosedException))
+                && !(failure instanceof BackendClosedException
+                        || failure.getCause() instanceof BackendClosedException)) {
             log.warn("failed to defragment after compaction", failure);
+        }
         defragmentIfNeeded(); // also after a failure, because the store may have been replaced
     }
 }

@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses at which other processes may run, and the outcome of the latest request to each. An address is <i>configured</i> if
- * it comes from the flags or the membership, and <i>learned</i> if another process has named it. Iterates in a fixed order.
+ * The addresses at which other processes may run, and the outcome of the latest request to each. An address is
+ * <i>configured</i> if it comes from the flags or the membership, and <i>learned</i> if another process has named it.
+ * Iterates in a fixed order.
  */
 final class AddressTable {
     /** Any process that reaches the peer port can name addresses, so their number and length are limited. */

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the {@link BootstrapProtocol} among the initial members, all of which must write the same initial entries.
  *
- * <p>If the flags give only the names of the initial members, each member reports its own peer URLs. It may then restart at another
- * address during the bootstrap. So the members agree on a hash of each disk ID and its peer URLs, instead of the disk ID alone.
+ * <p>If the flags give only the names of the initial members, each member reports its own peer URLs. It may then
+ * restart at another address during the bootstrap. So the members agree on a hash of each disk ID and its peer URLs,
+ * instead of the disk ID alone.
  */
 final class Bootstrap {
     private final boolean urlsFromFlags;
@@ -51,8 +52,9 @@ final class Bootstrap {
     /** Records what an initial member says about itself, and returns the value that all must agree on. */
     private long add(long memberId, List<String> peerUrls, long itsDisk) {
         var member = Objects.requireNonNull(members.get(memberId));
-        if (!urlsFromFlags)
+        if (!urlsFromFlags) {
             member = member.toBuilder().clearPeerURLs().addAllPeerURLs(peerUrls).build();
+        }
         members.put(memberId, member);
         disks.put(memberId, itsDisk);
         return hash(member, itsDisk);
@@ -70,7 +72,9 @@ final class Bootstrap {
                 .toList());
     }
 
-    /** Returns the members in the initial entries of a running cluster; empty if this process cannot reconstruct them. */
+    /**
+     * Returns the members in the initial entries of a running cluster; empty if this process cannot reconstruct them.
+     */
     List<Member> initialMembers(ClusterDescription cluster) {
         var initialDisks = cluster.incarnation().initialDisks();
         var candidates = (urlsFromFlags ? members.values() : cluster.members())
@@ -112,7 +116,10 @@ final class Bootstrap {
         protocol.onResponse(round, other.toBuilder().setDisk(agreed).build());
     }
 
-    /** Returns the sorted names of the other initial members that have sent none of these responses, with their URLs if the flags have them. */
+    /**
+     * Returns the sorted names of the other initial members that have sent none of these responses, with their URLs if
+     * the flags have them.
+     */
     List<String> missing(Collection<ClusterInfoResponse> responses) {
         var missing = new HashMap<>(members);
         missing.remove(selfId);

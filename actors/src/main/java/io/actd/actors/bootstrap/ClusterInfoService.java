@@ -19,8 +19,8 @@ public final class ClusterInfoService {
     private ClusterInfoService() {}
 
     /**
-     * Builds a response from the member's current state. It has only the IDs of the cluster and its incarnation while the member cannot
-     * describe the membership yet.
+     * Builds a response from the member's current state. It has only the IDs of the cluster and its incarnation while
+     * the member cannot describe the membership yet.
      *
      * @param caughtUp whether the member has applied everything that was committed before it started
      */
@@ -29,10 +29,11 @@ public final class ClusterInfoService {
         boolean current = caughtUp || needsPeers(member);
         var cluster = cluster(member);
         // While the applier replaces a member, the table may list it without its disk.
-        if (!current || cluster.members().stream().anyMatch(listed -> table.wasRemoved(listed.getID())))
+        if (!current || cluster.members().stream().anyMatch(listed -> table.wasRemoved(listed.getID()))) {
             return ClusterInfoResponse.newBuilder()
                     .setClusterId(cluster.id())
                     .setIncarnation(ClusterDescription.encode(cluster.incarnation()));
+        }
         return cluster.toResponse()
                 .setRemoved(table.wasRemoved(request.getAbout()))
                 .setReplacementRemoved(table.wasRemoved(request.getReplacement()))
@@ -58,8 +59,9 @@ public final class ClusterInfoService {
     public static void registerDisk(MemberApi member, long memberId, long disk) {
         if (!member.status().hasLeader()) return; // without a leader the proposal would only wait
         var known = member.state().members().disks().get(memberId);
-        if (known != null && known == disk)
+        if (known != null && known == disk) {
             return; // already registered; the request was sent before the process learned that
+        }
         if (known != null && known == 0) member.changeMembers(new MemberChange.Bind(memberId, disk), outcome -> {});
         else replace(member, memberId, disk);
     }

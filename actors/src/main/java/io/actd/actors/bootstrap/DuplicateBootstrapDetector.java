@@ -20,7 +20,9 @@ import java.util.Set;
  */
 public record DuplicateBootstrapDetector(
         long clusterId, Incarnation incarnation, long disk, Set<Long> voters, Set<String> peerUrls, Duration age) {
-    /** Peers that ran during the bootstrap make contact within seconds; the rest of this time allows for a partition. */
+    /**
+     * Peers that ran during the bootstrap make contact within seconds; the rest of this time allows for a partition.
+     */
     public static final Duration RECENT = Duration.ofMinutes(10);
 
     /** What a response from a member of another incarnation proves. */
@@ -40,8 +42,9 @@ public record DuplicateBootstrapDetector(
      */
     Evidence evidence(ClusterInfoResponse response, boolean expected) {
         // Only an incarnation that was bootstrapped, and has not gained a voter since, can be a duplicate.
-        if (voters.isEmpty() || !incarnation.initialDisks().keySet().containsAll(voters) || !response.getReady())
+        if (voters.isEmpty() || !incarnation.initialDisks().keySet().containsAll(voters) || !response.getReady()) {
             return Evidence.NONE;
+        }
         var other = ClusterDescription.of(response);
         if (other.incarnation().id() == incarnation.id()) return Evidence.NONE;
         if (other.id() != clusterId) return expected ? ifRecovered(other) : Evidence.NONE;

@@ -16,13 +16,19 @@ public interface JoinRules {
     /** Returns the ID of the responder's incarnation if that competes for this process, and otherwise 0. */
     long incarnationId(String address, ClusterInfoResponse response);
 
-    /** Returns the next request to this address, which asks to register the disk once the incarnation to join is certain. */
+    /**
+     * Returns the next request to this address, which asks to register the disk once the incarnation to join is
+     * certain.
+     */
     ClusterInfoRequest.Builder request(String address);
 
     /** Handles the request of another process. */
     default void onRequest(ClusterInfoRequest request) {}
 
-    /** Handles a response that is not foreign. Returns the member as which this process may start without registering its disk, or null. */
+    /**
+     * Handles a response that is not foreign. Returns the member as which this process may start without registering
+     * its disk, or null.
+     */
     @Nullable
     StartMember onResponse(Query query, ClusterInfoResponse response);
 

@@ -20,8 +20,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a process without a usable WAL. It asks all addresses, until it has either bootstrapped a cluster together with all
- * other initial members, or an existing cluster has registered its disk. The {@link JoinRules} of its mode say how to ask for that.
+ * The state of a process without a usable WAL. It asks all addresses, until it has either bootstrapped a cluster
+ * together with all other initial members, or an existing cluster has registered its disk. The {@link JoinRules} of its
+ * mode say how to ask for that.
  */
 public final class Joining implements StartState {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -156,8 +157,9 @@ public final class Joining implements StartState {
     @Override
     public ClusterInfoResponse response() {
         var response = ClusterInfoResponse.newBuilder().setKnowsCluster(rules.knowsCluster());
-        if (bootstrap.isInitialMember() && !rules.knowsCluster())
+        if (bootstrap.isInitialMember() && !rules.knowsCluster()) {
             response.setBootstrapping(bootstrap.response(bootstrapObstacle() == null));
+        }
         return response.build();
     }
 
@@ -170,14 +172,16 @@ public final class Joining implements StartState {
     /** Returns the obstacle that remains however long this process waits, or null. */
     private @Nullable String bootstrapConflict() {
         if (rules.knowsCluster()) return "the cluster exists already, and a quorum must accept this member";
-        if (!bootstrap.isInitialMember())
+        if (!bootstrap.isInitialMember()) {
             return "\"" + context.flags.name()
                     + "\" is not in --initial-members, so it can only join a running cluster";
+        }
         var responses = ownClusterResponses();
         for (var entry : responses.entrySet()) {
-            if (entry.getValue().getKnowsCluster() || entry.getValue().hasIncarnation())
+            if (entry.getValue().getKnowsCluster() || entry.getValue().hasIncarnation()) {
                 return entry.getKey()
                         + " reports that the cluster exists already, and a quorum must accept this member";
+            }
         }
         return rules.bootstrapConflict(responses);
     }
@@ -189,12 +193,16 @@ public final class Joining implements StartState {
 
     private String reason() {
         var incarnations = peers.incarnations();
-        if (incarnations.size() > 1)
+        if (incarnations.size() > 1) {
             return "the other members belong to different cluster incarnations, so this member joins none of them: "
                     + String.join("; ", incarnations)
-                    + ". Start the members of the wrong incarnation with empty data directories, or stop them and restart this member";
-        if (formerIncarnationId != null && incarnations.isEmpty())
-            return "no member of its cluster responds. If no other member has the data, restore a backup, or follow the advice in the first warning of this start";
+                    + ". Start the members of the wrong incarnation with empty data"
+                    + " directories, or stop them and restart this member";
+        }
+        if (formerIncarnationId != null && incarnations.isEmpty()) {
+            return "no member of its cluster responds. If no other member has the data, restore a backup,"
+                    + " or follow the advice in the first warning of this start";
+        }
         var reason = rules.waitReason();
         if (reason == null) reason = bootstrapConflict();
         if (reason != null) return reason;
@@ -215,8 +223,9 @@ public final class Joining implements StartState {
             var foreign = rules.whyForeign(address, response);
             if (foreign != null) errors.add(foreign);
         });
-        if (!errors.isEmpty())
+        if (!errors.isEmpty()) {
             context.emit(new Warn("cannot fetch cluster info from peer urls; retrying", Map.of("errors", errors)));
+        }
         context.emit(new Warn(reason, Map.of()));
     }
 

@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * With manual membership, a process takes the place of the member that has its peer URLs from {@code --initial-cluster}. That is
- * either a member that the operator has added, or one whose disk was lost. The errors have etcd's texts (spec OP-35).
+ * With manual membership, a process takes the place of the member that has its peer URLs from
+ * {@code --initial-cluster}. That is either a member that the operator has added, or one whose disk was lost. The
+ * errors have etcd's texts (spec OP-35).
  */
 final class ManualJoinRules implements JoinRules {
     private record MemberKey(long incarnationId, long memberId) {}
@@ -40,7 +41,9 @@ final class ManualJoinRules implements JoinRules {
     /** The members with this process's URLs that, according to some peer, have run with another disk. */
     private final Set<MemberKey> ranBefore = new HashSet<>();
 
-    /** The member for which this disk asks to be registered, because it has no disk yet or has lost it; 0 while unknown. */
+    /**
+     * The member for which this disk asks to be registered, because it has no disk yet or has lost it; 0 while unknown.
+     */
     private long claimedMemberId;
 
     private @Nullable String waitReason;
@@ -155,8 +158,9 @@ final class ManualJoinRules implements JoinRules {
             waitReason = "the cluster at " + address
                     + " has no member with the peer URLs of this one; add it with \"etcdctl member add\"";
             // A recovery removes all other members, and the operator then adds them again.
-            if (ClusterDescription.decode(response.getIncarnation()).isRecovered() && (rejoins || !flags.existing()))
+            if (ClusterDescription.decode(response.getIncarnation()).isRecovered() && (rejoins || !flags.existing())) {
                 return;
+            }
             if (response.getRemoved()) reject(String.valueOf(new MemberRemovedException().getMessage()));
             else if (flags.existing()) matchesFlags(ClusterDescription.of(response));
         });
@@ -168,12 +172,14 @@ final class ManualJoinRules implements JoinRules {
         // operator's flags.
         var mismatch = rejoins ? null : mismatch(running);
         if (mismatch != null) return reject("error validating peerURLs " + running + ": " + mismatch);
-        if (running.members().stream().filter(Member::getIsLearner).count() > flags.maxLearners()) // spec OP-36
-        return reject("membership: too many learner members in cluster");
+        if (running.members().stream().filter(Member::getIsLearner).count() > flags.maxLearners()) { // spec OP-36
+            return reject("membership: too many learner members in cluster");
+        }
         // This member might not understand the entries of a newer version.
         if (!running.version().isEmpty()
-                && ServerVersion.parse(running.version()).compareTo(ServerVersion.CURRENT) > 0)
+                && ServerVersion.parse(running.version()).compareTo(ServerVersion.CURRENT) > 0) {
             return reject("incompatible with current running cluster");
+        }
         return true;
     }
 
@@ -181,14 +187,18 @@ final class ManualJoinRules implements JoinRules {
         if (running.members().size() != flags.initialMembers().size()) return "member count is unequal";
         var unmatched = new ArrayList<>(flags.initialMembers());
         for (var member : running.members()) {
-            if (!unmatched.remove(find(unmatched, member)))
+            if (!unmatched.remove(find(unmatched, member))) {
                 return "PeerURLs: no match found for existing member (" + MemberIds.hex(member.getID()) + ", "
                         + member.getPeerURLsList() + "), last resolver error (none)";
+            }
         }
         return null;
     }
 
-    /** Returns the candidate with the peer URLs of the wanted member, or null. Resolves names only if no candidate has the same text. */
+    /**
+     * Returns the candidate with the peer URLs of the wanted member, or null. Resolves names only if no candidate has
+     * the same text.
+     */
     private @Nullable Member find(List<Member> candidates, Member wanted) {
         var urls = wanted.getPeerURLsList();
         return candidates.stream()

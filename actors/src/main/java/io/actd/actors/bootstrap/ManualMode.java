@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The operator adds and removes members, as in etcd.
  *
  * @param initialMembers the members in {@code --initial-cluster} with the IDs that a bootstrap gives them, sorted by ID
- * @param existing whether {@code --initial-cluster-state} is {@code existing}, which allows a cluster with any ID to be joined
+ * @param existing whether {@code --initial-cluster-state} is {@code existing}, which allows a cluster with any ID to be
+ *     joined
  * @param sameAddresses tells whether two different lists of URLs resolve to the same addresses
  */
 public record ManualMode(

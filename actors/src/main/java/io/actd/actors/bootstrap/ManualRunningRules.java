@@ -6,7 +6,10 @@ import io.actd.protocol.join.ClusterInfoResponse;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** With manual membership, a healthy cluster sends no requests, and the operator records new peer URLs with {@code member update}. */
+/**
+ * With manual membership, a healthy cluster sends no requests, and the operator records new peer URLs with
+ * {@code member update}.
+ */
 record ManualRunningRules(StartContext context, ManualMode mode, long memberId) implements RunningRules {
     @Override
     public boolean watchesAddresses() {
@@ -27,7 +30,10 @@ record ManualRunningRules(StartContext context, ManualMode mode, long memberId) 
                 : Stop.Cause.REMOVED;
     }
 
-    /** Returns whether another member has this one's place. The advertised URLs prove nothing, because addresses can be swapped. */
+    /**
+     * Returns whether another member has this one's place. The advertised URLs prove nothing, because addresses can be
+     * swapped.
+     */
     private boolean isReplaced(LocalMember member, ClusterInfoResponse response) {
         var recorded = member.cluster().peerUrlsOf(memberId);
         var self = mode.find(context.flags.name());

@@ -11,15 +11,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How processes become members of a cluster. With {@link ManualMode}, an operator adds them, as in etcd. An extension can supply
- * another mode, in which they join by themselves. A mode is immutable, and creates the rules for each start of a process.
+ * How processes become members of a cluster. With {@link ManualMode}, an operator adds them, as in etcd. An extension
+ * can supply another mode, in which they join by themselves. A mode is immutable, and creates the rules for each start
+ * of a process.
  */
 public interface MembershipMode {
     /** Handles the requests of processes that ask to be added to the cluster. It must not block. */
     @FunctionalInterface
     interface JoinHandler {
         /**
-         * Returns why the request is rejected, or null. The sender repeats its request until the cluster lists its disk.
+         * Returns why the request is rejected, or null. The sender repeats its request until the cluster lists its
+         * disk.
          *
          * @param member the member of this process, which has caught up
          */
@@ -28,8 +30,8 @@ public interface MembershipMode {
     }
 
     /**
-     * Returns the members that bootstrap the cluster, with their IDs and names. If they have no peer URLs, each of them reports
-     * its own in {@link #processFlags}.
+     * Returns the members that bootstrap the cluster, with their IDs and names. If they have no peer URLs, each of them
+     * reports its own in {@link #processFlags}.
      */
     List<Member> initialMembers();
 

@@ -28,11 +28,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a process that has a member ID. It looks for the peers that it does not hear from, at all addresses that it knows, and
- * tells the transport where it has found them. That needs no leader, so a majority of the voters can elect one wherever they run.
+ * The state of a process that has a member ID. It looks for the peers that it does not hear from, at all addresses that
+ * it knows, and tells the transport where it has found them. That needs no leader, so a majority of the voters can
+ * elect one wherever they run.
  *
- * <p>From the responses it also learns that it was removed while it was away (spec OP-58), that it is a copy of a running member, or
- * that its cluster is a duplicate.
+ * <p>From the responses it also learns that it was removed while it was away (spec OP-58), that it is a copy of a
+ * running member, or that its cluster is a duplicate.
  */
 final class Running implements StartState {
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
@@ -45,13 +46,18 @@ final class Running implements StartState {
     private final long memberId;
     private final RunningRules rules;
 
-    /** The response until the member has opened its files. It has an incarnation if the process has started with a WAL. */
+    /**
+     * The response until the member has opened its files. It has an incarnation if the process has started with a WAL.
+     */
     private final ClusterInfoResponse openingResponse;
 
     /** Whether a peer has reached this process at an address that the peer also finds after a restart. */
     private boolean reachable;
 
-    /** Whether the member has been ready once. It then stays so, because a check that can fail on all members at once would be an outage. */
+    /**
+     * Whether the member has been ready once. It then stays so, because a check that can fail on all members at once
+     * would be an outage.
+     */
     private boolean ready;
 
     private boolean serving;
@@ -99,8 +105,9 @@ final class Running implements StartState {
         searching = !due.isEmpty();
         due.forEach(address -> ask(address, true));
         // An address can pass to another process unnoticed, so all of them are asked in turn.
-        if (!all.isEmpty() && (rules.watchesAddresses() || member == null || member.leader() == 0))
+        if (!all.isEmpty() && (rules.watchesAddresses() || member == null || member.leader() == 0)) {
             ask(all.get(Math.floorMod(ticks++, all.size())), false);
+        }
         if (member == null) return;
         member.cluster().members().stream()
                 .map(Member::getID)
@@ -110,8 +117,9 @@ final class Running implements StartState {
     }
 
     /**
-     * Returns the addresses to ask now. They are mainly the vacant ones, at which no connected peer has responded. The leader keeps
-     * asking those after a recovery, or if the rules say so, because an empty process that starts there might bootstrap a second cluster.
+     * Returns the addresses to ask now. They are mainly the vacant ones, at which no connected peer has responded. The
+     * leader keeps asking those after a recovery, or if the rules say so, because an empty process that starts there
+     * might bootstrap a second cluster.
      */
     private List<String> due(LocalMember member) {
         if (rules.awaitsUrlOfPeer(member)) return context.addresses.all();
@@ -153,8 +161,9 @@ final class Running implements StartState {
         var responses = context.addresses.responses();
         for (var address : context.addresses.all()) {
             var response = responses.get(address);
-            if (context.isConfigured(address) && (response == null || response.getMemberId() == request.getAbout()))
+            if (context.isConfigured(address) && (response == null || response.getMemberId() == request.getAbout())) {
                 ask(address, false);
+            }
         }
     }
 
@@ -175,8 +184,9 @@ final class Running implements StartState {
         if (response.getRemoved() && query.request().getAbout() == memberId) onRemoved(member, address, response);
         if (isCopy(response)
                 && member.leader() == 0
-                && member.cluster().peerUrlsOf(memberId).contains(address))
+                && member.cluster().peerUrlsOf(memberId).contains(address)) {
             context.emit(new Stop(Stop.Cause.REJECTED, describeCopy(address)));
+        }
     }
 
     private void introduce(long peer) {
@@ -272,7 +282,8 @@ final class Running implements StartState {
             members.put(usable ? other.getName() : MemberIds.hex(other.getID()), other.getPeerURLsList());
         }
         context.emit(new Warn(
-                "this member has bootstrapped a cluster that exists already; it stops serving clients. If a new cluster was"
+                "this member has bootstrapped a cluster that exists already; it"
+                        + " stops serving clients. If a new cluster was"
                         + " intended, stop the old members and start with an empty data directory",
                 Map.of("remote-peer-urls", List.of(address))));
         context.emit(new Supersede(new MarkerFile.Members(name, members)));
@@ -288,21 +299,25 @@ final class Running implements StartState {
                 .toList();
         if (member.leader() == 0
                 && !missing.isEmpty()
-                && 2 * missing.size() >= member.voters().size())
+                && 2 * missing.size() >= member.voters().size()) {
             context.emit(new Warn(
                     "cannot reach a quorum, so no leader can be elected; start the other members."
                             + " If they are running, check the network, the peer URLs and their certificates",
                     Map.of("waiting-for", missing)));
+        }
         var problem = member.caughtUp() && !isReachable(member) ? unreachable(member) : rules.urlProblem(member);
         if (problem != null) context.emit(new Warn(problem, Map.of()));
         context.responses().forEach((address, response) -> {
-            if (isCopy(response)) context.emit(new Warn(describeCopy(address), Map.of()));
-            else if (isOtherCluster(member, address, response))
+            if (isCopy(response)) {
+                context.emit(new Warn(describeCopy(address), Map.of()));
+            } else if (isOtherCluster(member, address, response)) {
                 context.emit(new Warn(
                         address
-                                + " belongs to another cluster or cluster incarnation; check the addresses in the flags,"
+                                + " belongs to another cluster or cluster incarnation;"
+                                + " check the addresses in the flags,"
                                 + " or start the members of the wrong one with empty data directories",
                         Map.of()));
+            }
         });
     }
 

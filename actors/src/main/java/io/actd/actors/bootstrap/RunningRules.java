@@ -8,10 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The decisions of a {@link Running} process that depend on its {@link MembershipMode}. Texts are for the operator. */
 public interface RunningRules {
-    /** Returns whether a member keeps asking its addresses while the cluster is healthy, because an empty process may start at any. */
+    /**
+     * Returns whether a member keeps asking its addresses while the cluster is healthy, because an empty process may
+     * start at any.
+     */
     boolean watchesAddresses();
 
-    /** Returns how this member stops after a response that says it was removed, or null if the responder is not to be believed. */
+    /**
+     * Returns how this member stops after a response that says it was removed, or null if the responder is not to be
+     * believed.
+     */
     Stop.@Nullable Cause onRemoved(LocalMember member, String address, ClusterInfoResponse response);
 
     /** Returns what the response of a process outside this incarnation proves about a duplicate bootstrap. */
@@ -31,7 +37,9 @@ public interface RunningRules {
         return false;
     }
 
-    /** Returns whether an advertised URL cannot be recorded until another member has reported that it no longer has it. */
+    /**
+     * Returns whether an advertised URL cannot be recorded until another member has reported that it no longer has it.
+     */
     default boolean awaitsUrlOfPeer(LocalMember member) {
         return false;
     }

@@ -43,7 +43,10 @@ public final class StartContext {
 
     Observation now;
 
-    /** The ID of the recovered incarnation that has last contacted this process at an address from its own flags; 0 if none has. */
+    /**
+     * The ID of the recovered incarnation that has last contacted this process at an address from its own flags; 0 if
+     * none has.
+     */
     private long expectedBy;
 
     private final List<Effect> effects = new ArrayList<>();
@@ -62,8 +65,9 @@ public final class StartContext {
         effects.clear();
         var configured = new HashSet<>(discovered);
         var member = observation.member();
-        if (member != null && member.cluster().members().size() > 1)
+        if (member != null && member.cluster().members().size() > 1) {
             member.cluster().members().forEach(each -> configured.addAll(each.getPeerURLsList()));
+        }
         addresses.update(configured, observation.nanos());
     }
 
@@ -126,12 +130,15 @@ public final class StartContext {
         var incarnation = ClusterDescription.decode(request.getIncarnation());
         if (incarnation.isRecovered()
                 && request.getAddressIsConfigured()
-                && request.getToken().equals(flags.token())) expectedBy = incarnation.id();
+                && request.getToken().equals(flags.token())) {
+            expectedBy = incarnation.id();
+        }
     }
 
     /**
-     * Returns whether the responder is the survivor of a recovery that has the same token, and whose flags name this process. Such a
-     * cluster is the one that this process belongs to, even if the members have moved and the flags now give another cluster ID.
+     * Returns whether the responder is the survivor of a recovery that has the same token, and whose flags name this
+     * process. Such a cluster is the one that this process belongs to, even if the members have moved and the flags now
+     * give another cluster ID.
      */
     boolean isExpectedBy(ClusterInfoResponse response) {
         return expectedBy != 0 && response.getIncarnation().getId() == expectedBy;
@@ -139,12 +146,16 @@ public final class StartContext {
 
     void onResponse(String address, ClusterInfoResponse response) {
         addresses.endRequest(address, response, null);
-        if (response.getDialBackErrorsCount() > 0 && !isOwn(response))
+        if (response.getDialBackErrorsCount() > 0 && !isOwn(response)) {
             dialBackErrors = " ("
                     + Ascii.truncate(String.join("; ", response.getDialBackErrorsList()), MAX_ERROR_CHARS, "...") + ")";
+        }
     }
 
-    /** Returns why another process has last failed to reach this one at its peer URLs, as a clause to append to a message. */
+    /**
+     * Returns why another process has last failed to reach this one at its peer URLs, as a clause to append to a
+     * message.
+     */
     public String dialBackErrors() {
         return dialBackErrors;
     }

@@ -38,9 +38,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds events to the {@link StartProtocol} of one process, executes its effects, and answers the requests of other processes.
+ * Feeds events to the {@link StartProtocol} of one process, executes its effects, and answers the requests of other
+ * processes.
  *
- * <p>It is a child of the member, and runs on a blocking dispatcher because it writes files. On failure: the member exits.
+ * <p>It is a child of the member, and runs on a blocking dispatcher because it writes files. On failure: the member
+ * exits.
  */
 public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Command> {
     /** The messages of the driver. */
@@ -198,8 +200,9 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
                         ClusterInfoService.describe(member, caughtUp, request).build())
                 .setUptimeSeconds(
                         TimeUnit.NANOSECONDS.toSeconds(environment.clock().nanoTime() - startNanos));
-        if (request.getReplacement() != 0)
+        if (request.getReplacement() != 0) {
             ClusterInfoService.registerDisk(member, request.getAbout(), request.getReplacement());
+        }
         var rejection = caughtUp && request.hasJoin() ? joinHandler.onRequest(request.getJoin(), member) : null;
         return (rejection == null ? response : response.setRejection(rejection)).build();
     }
@@ -276,7 +279,8 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
     private static String describe(Throwable failure, boolean connected) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return connected && cause instanceof TimeoutException
-                ? "connected, but no response; the peer is busy or paused, or does not accept this member's TLS settings"
+                ? "connected, but no response; the peer is busy or paused, or"
+                        + " does not accept this member's TLS settings"
                 : Ascii.truncate(cause.toString(), 300, "...");
     }
 
@@ -285,10 +289,11 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
     }
 
     private void startMember(StartMember start) {
-        if (start.start() == MemberConfig.Start.JOIN)
+        if (start.start() == MemberConfig.Start.JOIN) {
             log.atInfo()
                     .addKeyValue("cluster-id", MemberIds.hex(start.clusterId()))
                     .log("found the cluster to join");
+        }
         if (mode instanceof StartMode.Rejoin) host.setFilesAside();
         formerPeerUrls = List.of();
         record(start.incarnation());

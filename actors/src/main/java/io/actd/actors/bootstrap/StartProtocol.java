@@ -16,14 +16,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a process a member of its cluster, and keeps it in contact with the other members (ADR 8). It is a state machine that takes
- * events and returns effects. It has no threads, clocks, files or sockets, and it is not thread-safe.
+ * Makes a process a member of its cluster, and keeps it in contact with the other members (ADR 8). It is a state
+ * machine that takes events and returns effects. It has no threads, clocks, files or sockets, and it is not
+ * thread-safe.
  *
- * <p>A process without a usable WAL is {@link Joining}, and one with a member ID is {@link Running}. In both states it sends requests to
- * the addresses that it knows, and answers those of other processes. An address is only a hint: the response tells who is there.
+ * <p>A process without a usable WAL is {@link Joining}, and one with a member ID is {@link Running}. In both states it
+ * sends requests to the addresses that it knows, and answers those of other processes. An address is only a hint: the
+ * response tells who is there.
  */
 public final class StartProtocol {
-    /** A request to one address. That address gets no other request until {@link Responded} or {@link Failed} is reported. */
+    /**
+     * A request to one address. That address gets no other request until {@link Responded} or {@link Failed} is
+     * reported.
+     */
     public record Query(ClusterInfoRequest request, int bootstrapRound) {
         public String address() {
             return request.getAddress();
@@ -60,7 +65,9 @@ public final class StartProtocol {
     /** The process at the address has responded. */
     public record Responded(Query query, ClusterInfoResponse response) implements Event {}
 
-    /** There is no response. If the address has accepted the connection, a process runs there, and it may be a member. */
+    /**
+     * There is no response. If the address has accepted the connection, a process runs there, and it may be a member.
+     */
     public record Failed(Query query, boolean connected, String error) implements Event {}
 
     /** Something to do. Execute the effects in order. */
@@ -92,7 +99,10 @@ public final class StartProtocol {
     /** Log a warning with these fields. */
     public record Warn(String message, Map<String, List<String>> fields) implements Effect {}
 
-    /** This member has bootstrapped a cluster that exists already with these members. Record that, and restart. No effect follows. */
+    /**
+     * This member has bootstrapped a cluster that exists already with these members. Record that, and restart. No
+     * effect follows.
+     */
     public record Supersede(MarkerFile.Members existing) implements Effect {}
 
     /** Stop this start or this member. The reason is for the operator. No effect follows. */
@@ -107,7 +117,9 @@ public final class StartProtocol {
             REPLACED,
             /** The disk has lost the log of a member. It can join again with a new identity. */
             DISK_USED,
-            /** The member has bootstrapped a cluster that exists already, and has written {@link MarkerFile#SUPERSEDED}. */
+            /**
+             * The member has bootstrapped a cluster that exists already, and has written {@link MarkerFile#SUPERSEDED}.
+             */
             SUPERSEDED
         }
     }
@@ -133,10 +145,12 @@ public final class StartProtocol {
     }
 
     /**
-     * Begins the start of a former member that needs a new ID. It never bootstraps, and it writes nothing until it is accepted.
+     * Begins the start of a former member that needs a new ID. It never bootstraps, and it writes nothing until it is
+     * accepted.
      *
      * @param disk a new identity
-     * @param incarnationId the incarnation that it has belonged to, which its {@link JoinRules} may insist on; 0 for any
+     * @param incarnationId the incarnation that it has belonged to, which its {@link JoinRules} may insist on; 0 for
+     *     any
      */
     public static StartProtocol rejoin(
             StartFlags flags, long processId, Observation now, DiskIdentity disk, long incarnationId) {
@@ -199,7 +213,10 @@ public final class StartProtocol {
         context.addresses.learn(urls, context.nanos()).forEach(address -> state.ask(address, false));
     }
 
-    /** Returns what this process says about itself. The description of its cluster comes from the {@link ClusterInfoService}. */
+    /**
+     * Returns what this process says about itself. The description of its cluster comes from the
+     * {@link ClusterInfoService}.
+     */
     public ClusterInfoResponse response(ClusterInfoRequest request) {
         var response = state.response().toBuilder()
                 .setProcessId(context.processId)
@@ -213,7 +230,9 @@ public final class StartProtocol {
         return state.tickInterval();
     }
 
-    /** Returns why it is not safe yet to restart the next member of a rollout, for the operator; empty if it is safe. */
+    /**
+     * Returns why it is not safe yet to restart the next member of a rollout, for the operator; empty if it is safe.
+     */
     public String notReadyReason() {
         return state.notReadyReason();
     }

@@ -1,6 +1,9 @@
 package io.actd.actors.bootstrap;
 
-/** The {@link StartProtocol} has found that this process cannot become or remain a member. The message is for the operator. */
+/**
+ * The {@link StartProtocol} has found that this process cannot become or remain a member. The message is for the
+ * operator.
+ */
 public final class StartRejectedException extends RuntimeException {
     private final StartProtocol.Stop.Cause kind;
 

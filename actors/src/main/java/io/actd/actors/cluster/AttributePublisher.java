@@ -201,8 +201,9 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
         // Connected members report their version within half an election timeout; the rest may never start.
         if (current == null && known.contains(null) && ticks < VERSION_WAIT_TICKS) return;
         // Members that have bootstrapped in this mode support it, even if one fails before it says so.
-        if (current == null && config.reconfiguration().autoJoin())
+        if (current == null && config.reconfiguration().autoJoin()) {
             known.replaceAll(version -> version == null ? ServerVersion.of(Feature.EXTENSIONS) : version);
+        }
         var decided = ClusterVersionPolicy.of(current, known);
         if (decided != null) setVersion(decided, current == null);
     }

@@ -51,8 +51,9 @@ public final class PeerListUpdater implements Runnable {
         var applied = state.members().all();
         var known = new ArrayList<>(applied);
         // A new member first applies memberships from before it joined, which may lack the leader.
-        if (state.members().find(self) == null)
+        if (state.members().find(self) == null) {
             initialMembers.stream().filter(member -> isUnknown(member.getID())).forEach(known::add);
+        }
         var ids = new HashSet<Long>();
         var addresses = new ArrayList<PeerAddress>();
         for (var member : known) {
@@ -73,7 +74,10 @@ public final class PeerListUpdater implements Runnable {
         if (isUnknown(sender.memberId())) peers.introduce(sender);
     }
 
-    /** Passes the addresses at which a member has responded to the transport, unless it was removed. Called on any thread. */
+    /**
+     * Passes the addresses at which a member has responded to the transport, unless it was removed. Called on any
+     * thread.
+     */
     public void onFound(PeerAddress found) {
         if (!state.members().wasRemoved(found.memberId())) peers.introduce(found);
     }

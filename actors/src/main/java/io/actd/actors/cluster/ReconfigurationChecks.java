@@ -38,8 +38,9 @@ public record ReconfigurationChecks(long self, PeerConnections connections) {
     private @Nullable EtcdError add(List<Member> voters, boolean learner) {
         int quorum = quorum(voters.size() + 1);
         boolean alone = voters.size() == 1;
-        if (!learner && started(voters) < quorum && !(alone && started(voters) == 1))
+        if (!learner && started(voters) < quorum && !(alone && started(voters) == 1)) {
             return EtcdError.NOT_ENOUGH_STARTED;
+        }
         return alone || healthy(voters) >= quorum ? null : EtcdError.UNHEALTHY;
     }
 

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * on a busy cluster their age would look like lag. Thread-safe.
  */
 public final class StatusExchange {
-private static final Set<Problem> CORRUPTION = Set.of(Problem.CORRUPT, Problem.AWAITS_REPAIR, Problem.DAMAGED_TABLE);
-
+    private static final Set<Problem> CORRUPTION =
+            Set.of(Problem.CORRUPT, Problem.AWAITS_REPAIR, Problem.DAMAGED_TABLE);
 
     private final MemberApi member;
     private final MemberConfig.Reconfiguration config;
@@ -54,8 +54,9 @@ private static final Set<Problem> CORRUPTION = Set.of(Problem.CORRUPT, Problem.A
 
     /** See {@link MemberApi#statusOf}. */
     public CompletionStage<MemberStatus> statusOf(long id) {
-        if (id == member.memberId())
+        if (id == member.memberId()) {
             return CompletableFuture.completedStage(reported(ownStatus().build()));
+        }
         if (!member.connections().isConnected(id)) return CompletableFuture.completedStage(unknown(id));
         var query = shared.computeIfAbsent(id, this::ask);
         return query.whenCompleteAsync((status, failure) -> shared.remove(id, query), executor);
@@ -87,11 +88,17 @@ private static final Set<Problem> CORRUPTION = Set.of(Problem.CORRUPT, Problem.A
                 .setAwaitsHandover(status.awaitsHandover())
                 .setProblem(describe(status.fitness(), fault))
                 .setDegraded(fault != null && fault.isSlowness())
-                .setCorrupt(status.fitness().find(CORRUPTION::contains) != null || ownAlarms().contains(AlarmType.CORRUPT))
-.setManaged(config.autoJoin()); }
+                .setCorrupt(status.fitness().find(CORRUPTION::contains) != null
+                        || ownAlarms().contains(AlarmType.CORRUPT))
+                .setManaged(config.autoJoin());
+    }
 
-private List<AlarmType> ownAlarms() { return member.state().alarms().active(AlarmType.NONE).stream()
-.filter(alarm -> alarm.getMemberID() == member.memberId()).map(AlarmMember::getAlarm).toList(); }
+    private List<AlarmType> ownAlarms() {
+        return member.state().alarms().active(AlarmType.NONE).stream()
+                .filter(alarm -> alarm.getMemberID() == member.memberId())
+                .map(AlarmMember::getAlarm)
+                .toList();
+    }
 
     /**
      * Returns the problem that operators see for this member; empty if it has none. The member's alarm says more than a
@@ -101,8 +108,8 @@ private List<AlarmType> ownAlarms() { return member.state().alarms().active(Alar
         if (fitness.has(Problem.DAMAGED_TABLE)) return Problem.DAMAGED_TABLE.text();
         var text = fault == null ? "" : (fault.isSlowness() ? "degraded, because " : "") + fitness.describe(fault);
         if (fault != null && fault.error() != null) return text;
-var alarms = ownAlarms();
-return alarms.isEmpty() ? text : "alarm " + alarms.getFirst();
+        var alarms = ownAlarms();
+        return alarms.isEmpty() ? text : "alarm " + alarms.getFirst();
     }
 
     private static MemberStatus reported(StatusResponse status) {
@@ -115,7 +122,8 @@ return alarms.isEmpty() ? text : "alarm " + alarms.getFirst();
                 .setStopping(status.getStopping())
                 .setAwaitsHandover(status.getAwaitsHandover())
                 .setProblem(status.getProblem())
-                .setDegraded(status.getDegraded()).setCorrupt(status.getCorrupt())
+                .setDegraded(status.getDegraded())
+                .setCorrupt(status.getCorrupt())
                 .setManaged(status.getManaged())
                 .build();
     }

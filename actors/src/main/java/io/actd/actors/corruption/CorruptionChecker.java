@@ -36,10 +36,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Schedules store comparisons and acts on their verdicts. {@link HashCollector} gathers the members' hashes,
- * {@link HashResponder} computes this member's, and {@link RevisionComparison} compares their revisions. A store that differs from
- * the majority is marked as corrupt, and Raft has it replaced.
+ * {@link HashResponder} computes this member's, and {@link RevisionComparison} compares their revisions. A store that
+ * differs from the majority is marked as corrupt, and Raft has it replaced.
  *
- * <p>Senders: peers send {@link Requested}, {@link Outvoted} and {@link Revisions}, and the guardian sends {@link CheckBeforeServing}.
+ * <p>Senders: peers send {@link Requested}, {@link Outvoted} and {@link Revisions}, and the guardian sends
+ * {@link CheckBeforeServing}.
  *
  * <p>Limits: one request per member, one comparison and one hash at a time. Hashing uses a tenth of a thread, and more
  * only while a member waits for the result before it serves clients. It blocks, so the actor runs on the dispatcher for
@@ -163,9 +164,11 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
     private void onCheckBeforeServing(CheckBeforeServing check) {
         var store = member.state().store();
         initialCheck = check.replyTo();
-        if (!member.state().isCorrupt() && !compare(store.revision(), store.compactedRevision(), true))
+        if (!member.state().isCorrupt() && !compare(store.revision(), store.compactedRevision(), true)) {
             completeInitialCheck(true);
-        else schedulePoll();
+        } else {
+            schedulePoll();
+        }
     }
 
     private void compareStores() {
@@ -207,11 +210,13 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
             case Undecided(Set<Long> members) -> onUndecided(members, comparison);
         }
         log.info("finished peer corruption check"); // spec OP-102
-        if (member.status().isLeader() && comparison.hasMajority() && comparison.votersAgree())
+        if (member.status().isLeader() && comparison.hasMajority() && comparison.votersAgree()) {
             alarmsOfFormerVoters().forEach(this::clearAlarm);
+        }
         // A compaction ran before this member's own hash was complete.
-        if (!comparison.isKnown(member.memberId()) && !member.state().isCorrupt())
+        if (!comparison.isKnown(member.memberId()) && !member.state().isCorrupt()) {
             timers.startSingleTimer(RETRY_TIMER, Tick.COMPARE_STORES, RETRY_DELAY);
+        }
     }
 
     private void onRevisions(Revisions reported) {
@@ -245,14 +250,16 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
         // The alarm of spec OP-102 names one member, that of OP-103 none.
         boolean ofCompaction = comparison.revision == lastComparedCompaction;
         boolean onlyReplicasDiffer = member.state().members().rules().hasReplicas() && comparison.votersAgree();
-        if (initialCheck == null && !onlyReplicasDiffer)
+        if (initialCheck == null && !onlyReplicasDiffer) {
             proposeAlarm(AlarmAction.ACTIVATE, ofCompaction ? 0 : Collections.min(members));
+        }
         completeInitialCheck(false);
     }
 
     private void markCorrupt() {
-        if (!member.state().isCorrupt())
+        if (!member.state().isCorrupt()) {
             member.state().maintenance().markCorrupt("its data differs from the majority's");
+        }
     }
 
     /** Returns the CORRUPT alarms that name a replica or a removed member, if the cluster has replicas. */
@@ -281,8 +288,9 @@ public final class CorruptionChecker extends AbstractTimerBehavior<CorruptionChe
 
     private void poll() {
         responder.poll();
-        if (responder.isHashing() && !timers.isTimerActive(Tick.HASH_STEP))
+        if (responder.isHashing() && !timers.isTimerActive(Tick.HASH_STEP)) {
             getContext().getSelf().tell(Tick.HASH_STEP);
+        }
         concludeIfComplete();
         if (!collector.isRunning() && !member.state().isCorrupt()) completeInitialCheck(true);
         if (collector.isRunning() || responder.hasRequests() || initialCheck != null) schedulePoll();

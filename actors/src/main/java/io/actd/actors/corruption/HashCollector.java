@@ -59,9 +59,10 @@ final class HashCollector {
         startedNanos = clock.nanoTime();
         var envelope = Envelope.newBuilder().setHashRequest(request).build();
         for (long peer : all) {
-            if (peer != self)
+            if (peer != self) {
                 queries.put(
                         peer, member.queries().askRepeatedly(peer, envelope, HashResponder.TIMEOUT, RESEND_INTERVAL));
+            }
         }
         queries.values().forEach(query -> query.thenRun(onResponse));
         return true;
@@ -83,8 +84,9 @@ final class HashCollector {
         boolean awaitsAll = !running.hasMajority() && clock.nanoTime() - startedNanos < CONNECT_TIMEOUT_NANOS;
         queries.forEach((peer, query) -> {
             if (!awaitsAll && !member.connections().isConnected(peer)) query.complete(Optional.empty());
-            if (query.isDone())
+            if (query.isDone()) {
                 record(peer, query.join().orElse(Envelope.getDefaultInstance()).getHashResponse());
+            }
         });
         if (!running.awaited().isEmpty()) return null;
         stop();

@@ -33,9 +33,7 @@ final class HashComparison {
     private final Set<Long> awaited;
     private final Map<Long, Integer> hashes = new TreeMap<>();
 
-    /**
-     * @param members the members to compare, including {@code self}
-     */
+    /** @param members the members to compare, including {@code self} */
     HashComparison(long self, long revision, long compactedRevision, Set<Long> voters, Collection<Long> members) {
         this.self = self;
         this.revision = revision;

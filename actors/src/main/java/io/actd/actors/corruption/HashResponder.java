@@ -16,8 +16,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves requests for this member's store hash, from a compaction's recorded hash or by hashing the store in small steps.
- * Confined to the {@link CorruptionChecker}.
+ * Serves requests for this member's store hash, from a compaction's recorded hash or by hashing the store in small
+ * steps. Confined to the {@link CorruptionChecker}.
  */
 final class HashResponder {
     /** How long a hash request may stay pending; hashing the largest store takes less. */
@@ -78,14 +78,15 @@ final class HashResponder {
             // A compaction to exactly the requested revision records the hash when it finishes.
             long compacted = store.compactedRevision();
             boolean lost = compacted > request.getCompactedRevision() && compacted != request.getRevision();
-            if (recorded.isPresent())
+            if (recorded.isPresent()) {
                 respond(pending, OptionalInt.of(recorded.get().hash()));
-            else if (lost || timedOut || member.serviceStatus().storeFault() != null)
+            } else if (lost || timedOut || member.serviceStatus().storeFault() != null) {
                 respond(pending, OptionalInt.empty());
-            else if (run == null
+            } else if (run == null
                     && compacted == request.getCompactedRevision()
-                    && store.revision() >= request.getRevision())
+                    && store.revision() >= request.getRevision()) {
                 run = new Run(request, store.compactor().incrementalHash(request.getRevision(), compacted));
+            }
         }
     }
 
@@ -108,8 +109,9 @@ final class HashResponder {
         for (var pending : List.copyOf(requests.values())) {
             var request = pending.request();
             if (request.getRevision() == current.request().getRevision()
-                    && request.getCompactedRevision() == current.request().getCompactedRevision())
+                    && request.getCompactedRevision() == current.request().getCompactedRevision()) {
                 respond(pending, hash);
+            }
         }
     }
 

@@ -37,8 +37,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Fetches the damaged records of one store from the peers, whatever their role. It asks one connected peer at a time for one batch of
- * records. A copy counts even if it arrives after its batch has ended, because the backend verifies it. Confined to the {@link StoreRepairer}.
+ * Fetches the damaged records of one store from the peers, whatever their role. It asks one connected peer at a time
+ * for one batch of records. A copy counts even if it arrives after its batch has ended, because the backend verifies
+ * it. Confined to the {@link StoreRepairer}.
  */
 final class RecordFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFetcher.class);
@@ -46,10 +47,16 @@ final class RecordFetcher {
     private static final int BATCH_RECORDS = 256;
     /** A request and a response end with the record that reaches this size. */
     private static final int BATCH_BYTES = 512 << 10;
-    /** The next peer is asked after an election timeout, and this long for each byte, which is a little less than 1 Mbit/s. */
+    /**
+     * The next peer is asked after an election timeout, and this long for each byte, which is a little less than 1
+     * Mbit/s.
+     */
     private static final long NANOS_PER_BYTE = 10_000;
 
-    /** Over a live connection, the bytes get this many times as long before the request is repeated. A peer may also never respond. */
+    /**
+     * Over a live connection, the bytes get this many times as long before the request is repeated. A peer may also
+     * never respond.
+     */
     private static final int LIVE_CONNECTION_FACTOR = 10;
 
     /** A late response is still accepted for this long after the request may have been repeated. */
@@ -57,7 +64,10 @@ final class RecordFetcher {
 
     private static final int MIN_ATTEMPTS = 3;
 
-    /** A peer that lacks a record may need a snapshot that nobody can send. It is waited for this many times, which takes about a minute. */
+    /**
+     * A peer that lacks a record may need a snapshot that nobody can send. It is waited for this many times, which
+     * takes about a minute.
+     */
     private static final int MAX_DENIALS = 12;
 
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
@@ -99,7 +109,10 @@ final class RecordFetcher {
         this.repairer = repairer;
     }
 
-    /** Returns the response to a peer's request. Even a corrupt store supplies the records that it can read. Blocking I/O. */
+    /**
+     * Returns the response to a peer's request. Even a corrupt store supplies the records that it can read. Blocking
+     * I/O.
+     */
     static PeerMessage respond(PeerMessage.Protobuf message, MvccStore store) {
         var request = message.envelope().getRecordRequest();
         var response = PeerProto.RecordResponse.newBuilder().setId(request.getId());
@@ -107,8 +120,9 @@ final class RecordFetcher {
         for (var key : Iterables.limit(request.getKeysList(), BATCH_RECORDS)) {
             var value = bytes < BATCH_BYTES ? readIfIntact(store, key.toByteArray()) : null;
             if (value == null) {
-                if (isAbsent(store, key.toByteArray()))
+                if (isAbsent(store, key.toByteArray())) {
                     response.addCopiesBuilder().setKey(key);
+                }
                 continue;
             }
             response.addCopiesBuilder().setKey(key).setValue(UnsafeByteOperations.unsafeWrap(value));
@@ -171,7 +185,10 @@ final class RecordFetcher {
         return electionTimeout.toNanos() + factor * NANOS_PER_BYTE * bytes;
     }
 
-    /** Returns whether a response may be on its way. A repeated request would put a second copy on a link that is still busy with the first. */
+    /**
+     * Returns whether a response may be on its way. A repeated request would put a second copy on a link that is still
+     * busy with the first.
+     */
     private boolean mayStillArrive() {
         return !isOverdue(LIVE_CONNECTION_FACTOR)
                 && asked.stream()
@@ -200,8 +217,9 @@ final class RecordFetcher {
             batch.add(record);
             bytes += record.valueBytes;
         }
-        if (!batch.isEmpty() && !retries.containsKey(batch.getFirst()))
+        if (!batch.isEmpty() && !retries.containsKey(batch.getFirst())) {
             describe(LOG.atWarn(), batch).log("found damaged records");
+        }
     }
 
     private void ask(long peer) {
@@ -221,10 +239,12 @@ final class RecordFetcher {
     int onResponse(long peer, PeerProto.RecordResponse response) {
         var copies = new WriteBatch();
         for (var copy : response.getCopiesList()) {
-            if (copy.getValue().isEmpty()) absent.add(copy.getKey());
-            else
+            if (copy.getValue().isEmpty()) {
+                absent.add(copy.getKey());
+            } else {
                 copies.put(
                         Bucket.KEY, copy.getKey().toByteArray(), copy.getValue().toByteArray());
+            }
         }
         int repaired = store.backend().stored().repair(copies);
         if (response.getId() == batchId) responded.add(peer);
@@ -239,7 +259,10 @@ final class RecordFetcher {
         return repaired;
     }
 
-    /** Schedules the next attempt for each record of the batch. Even a lost record is asked for again, because a peer may become able to read it. */
+    /**
+     * Schedules the next attempt for each record of the batch. Even a lost record is asked for again, because a peer
+     * may become able to read it.
+     */
     private void endBatch(boolean allHaveResponded) {
         var lost = new ArrayList<DamagedRecord>();
         for (var record : batch) {

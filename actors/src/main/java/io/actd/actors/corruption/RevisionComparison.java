@@ -12,11 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the revisions that the members had at the same applied index. They differ as soon as a command has written on some members and not
- * on others. Confined to the leader's {@link CorruptionChecker}.
+ * Compares the revisions that the members had at the same applied index. They differ as soon as a command has written
+ * on some members and not on others. Confined to the leader's {@link CorruptionChecker}.
  */
 final class RevisionComparison {
-    /** The members whose revision at an index differs from the majority's. The set is empty if no revision has a majority. */
+    /**
+     * The members whose revision at an index differs from the majority's. The set is empty if no revision has a
+     * majority.
+     */
     record Mismatch(long index, Map<Long, Long> revisions, Set<Long> outvoted) {
         @Override
         public String toString() {
@@ -34,7 +37,10 @@ final class RevisionComparison {
         samples.put(member, revisions);
     }
 
-    /** Returns a mismatch between the latest samples of these two members, preferably one with a majority, or null if they agree. */
+    /**
+     * Returns a mismatch between the latest samples of these two members, preferably one with a majority, or null if
+     * they agree.
+     */
     @Nullable
     Mismatch compare(long one, long other, Membership membership) {
         samples.keySet().removeIf(member -> !membership.contains(member));

@@ -18,11 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does in the background what a start leaves out. It first loads the pointers of one store into memory. It then runs a {@link Scrub}
- * slowly: at once if the start has skipped records, and then once a day. The store itself reports the damage that these reads meet.
+ * Does in the background what a start leaves out. It first loads the pointers of one store into memory. It then runs a
+ * {@link Scrub} slowly: at once if the start has skipped records, and then once a day. The store itself reports the
+ * damage that these reads meet.
  *
- * <p>The {@link StoreRepairer} starts one for each store. Runs on the blocking dispatcher. On failure: restarted after a backoff, and
- * the scrub continues near its last position.
+ * <p>The {@link StoreRepairer} starts one for each store. Runs on the blocking dispatcher. On failure: restarted after
+ * a backoff, and the scrub continues near its last position.
  */
 final class Scrubber extends AbstractTimerBehavior<Scrubber.Command> {
     private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
@@ -83,8 +84,9 @@ final class Scrubber extends AbstractTimerBehavior<Scrubber.Command> {
             timers.startSingleTimer(Command.LOAD_POINTERS, LOAD_STEP.dividedBy(2));
             return;
         }
-        if (!timers.isTimerActive(Command.STEP))
+        if (!timers.isTimerActive(Command.STEP)) {
             timers.startSingleTimer(Command.STEP, store.checkpoint().revision() >= 0 ? MIN_PAUSE : INTERVAL);
+        }
     }
 
     private void onScrubSoon() {

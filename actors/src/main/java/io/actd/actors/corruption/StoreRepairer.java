@@ -37,8 +37,9 @@ import org.slf4j.LoggerFactory;
  * <p>The {@link RecordFetcher} repairs damaged records. If that cannot help, this actor tells the member, which gives
  * up the store while another voter has an intact one. Raft then replaces it.
  *
- * <p>Senders: the store and the applier send {@link Check}, and each peer one request at a time. Reads wait for this actor, so it has a
- * dispatcher of its own. On failure: restarted with its child, the {@link Scrubber}. The store remembers the damage.
+ * <p>Senders: the store and the applier send {@link Check}, and each peer one request at a time. Reads wait for this
+ * actor, so it has a dispatcher of its own. On failure: restarted with its child, the {@link Scrubber}. The store
+ * remembers the damage.
  */
 public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Command> {
     /** The dispatcher for this actor, which blocks. */
@@ -172,7 +173,10 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
         check();
     }
 
-    /** Returns why only a snapshot can help, or null. The peers may have compacted a record that this member's next entry needs. */
+    /**
+     * Returns why only a snapshot can help, or null. The peers may have compacted a record that this member's next
+     * entry needs.
+     */
     private @Nullable String replacementReason() {
         if (damage.tableDamage() != null) return damage.tableDamage();
         return awaitsRepair && fetcher.hasGivenUp()
@@ -196,10 +200,12 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
 
     private void reportCorruption() {
 
-        if (member.status().isLeader())
+        if (member.status().isLeader()) {
             member.listener().onEvent(new MemberEvent.TransferStarted(TransferReason.CORRUPT_STORE));
+        }
         log.error(
-                "local store is corrupt: {}; serving no clients until the leader's snapshot replaces it. If no other voter has an intact store, {}",
+                "local store is corrupt: {}; serving no clients until the leader's snapshot"
+                        + " replaces it. If no other voter has an intact store, {}",
                 damage.corruption(),
                 ADVICE);
     }

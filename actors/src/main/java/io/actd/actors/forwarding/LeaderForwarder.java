@@ -49,8 +49,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>It tracks the requests itself, and not in {@code PeerQueries}, because a request belongs to no single peer. It
  * waits while there is no leader, and moves on when the leader changes.
  *
- * <p>Senders: {@code MemberFacade} sends {@link Forward}, {@code PeerMessageRouter} sends {@link FromPeer},
- * and the guardian sends {@link LeaderChanged}.
+ * <p>Senders: {@code MemberFacade} sends {@link Forward}, {@code PeerMessageRouter} sends {@link FromPeer}, and the
+ * guardian sends {@link LeaderChanged}.
  *
  * <p>Limits: the senders bound their requests, for each client. Each waits for at most the request timeout.
  *
@@ -83,7 +83,9 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         }
     }
 
-    /** A peer has sent requests or responses. They come in a batch, except that release 0.4.0 sends a single one alone. */
+    /**
+     * A peer has sent requests or responses. They come in a batch, except that release 0.4.0 sends a single one alone.
+     */
     public record FromPeer(long peer, Envelope envelope) implements Command {}
 
     /** The leader has changed, or there is none. */
@@ -224,7 +226,10 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         send(register(call), call);
     }
 
-    /** Sends the request to the next leader, if that is known. If this member still leads, the request waits for the next tick. */
+    /**
+     * Sends the request to the next leader, if that is known. If this member still leads, the request waits for the
+     * next tick.
+     */
     private void onRetry(PendingRequest call) {
         long id = register(call);
         if (member.status().leader() != member.memberId()) send(id, call);
@@ -234,8 +239,9 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
     private long register(PendingRequest call) {
         call.sentTo = 0;
         pending.put(++lastRequestId, call);
-        if (!timers.isTimerActive(new Tick()))
+        if (!timers.isTimerActive(new Tick())) {
             timers.startTimerWithFixedDelay(new Tick(), Duration.ofNanos(resendNanos / 2));
+        }
         return lastRequestId;
     }
 
@@ -272,8 +278,8 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
     }
 
     /**
-     * Returns false for a cluster change that was already sent. A second promotion would be rejected if the first succeeded, and
-     * a second transfer to a voter that does not respond would pause writes again.
+     * Returns false for a cluster change that was already sent. A second promotion would be rejected if the first
+     * succeeded, and a second transfer to a voter that does not respond would pause writes again.
      */
     private static boolean maySend(PendingRequest call) {
         return call.sentTo == 0 || !call.forward.isClusterChange();
@@ -294,7 +300,10 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         }
     }
 
-    /** Returns true if the leadership has moved. A request about a lease also waits for a leader that other clients keep busy. */
+    /**
+     * Returns true if the leadership has moved. A request about a lease also waits for a leader that other clients keep
+     * busy.
+     */
     private static boolean isRetried(PendingRequest call, EtcdError error) {
         return switch (error) {
             case NOT_LEADER, NO_LEADER, LEADER_CHANGED, NOT_PRIMARY_LESSOR, STOPPED -> true;
@@ -350,10 +359,12 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
 
     private void onRespond(long peer, long id, Outcome outcome) {
         var response = LeaderResponse.newBuilder().setId(id);
-        if (outcome instanceof Outcome.Success ok)
+        if (outcome instanceof Outcome.Success ok) {
             response.setResponse(ok.response().toByteString());
-        if (outcome instanceof Outcome.Failure failure)
+        }
+        if (outcome instanceof Outcome.Failure failure) {
             response.setError(failure.error().number());
+        }
         batchFor(peer).addResponses(response);
     }
 

@@ -120,8 +120,9 @@ public final class DelayMonitor extends AbstractTimerBehavior<DelayMonitor.Comma
                     .setVersion(state.options().version().toString())
                     .addAllPeerUrls(urls)
                     .setHealth(health.setEchoNanos(delays.echoNanos(peer, now)));
-            if (peer == member.status().leader() && !state.isCorrupt())
+            if (peer == member.status().leader() && !state.isCorrupt()) {
                 alive.putAllRevisions(new TreeMap<>(state.maintenance().revisionSamples()));
+            }
             var envelope = Envelope.newBuilder().setAlive(alive);
             dependencies.peers().send(new PeerMessage.Protobuf(self, peer, envelope));
         }

@@ -93,8 +93,9 @@ final class DelaySampler {
         long expectedIndex = dependencies.walTimer().runningNanos() > timeoutNanos
                 ? Math.max(peerCommitIndex, commitIndex)
                 : commitIndex;
-        if (appliedIndex != applied.value() || appliedIndex >= expectedIndex)
+        if (appliedIndex != applied.value() || appliedIndex >= expectedIndex) {
             applied = new Sample(appliedIndex, runningNanos);
+        }
         // This member may not even have received the entries that its peers have committed.
         unapplied.add(new Sample(Math.max(peerCommitIndex, commitIndex), runningNanos));
         unapplied.removeIf(commit -> commit.value() <= appliedIndex);

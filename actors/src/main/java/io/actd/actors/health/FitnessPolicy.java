@@ -199,7 +199,9 @@ public final class FitnessPolicy {
                 && (degraded != null ? severity(peer) < 1 : severity(peer) < 0.25 && !peers.isBusierThan(peer)));
         if (!config.avoidsSlowMembers()
                 || well < quorum
-                || peers.own().measured().getStarting()) return;
+                || peers.own().measured().getStarting()) {
+            return;
+        }
         double severity = severity(peers.own());
         if (degraded != null) {
             if (duration(Condition.FAST, severity < 0.5) < DEGRADED_AFTER) problems.add(degraded);
@@ -241,8 +243,9 @@ public final class FitnessPolicy {
     private Alarm alarm(boolean dispensable) {
         var space = own.space();
         if (own.role() == Role.REPLICA || problems.contains(FULL_DISK)) return Alarm.KEEP;
-        if (space.problems().contains(LOW_HEAP) || (space.problems().contains(LOW_DISK) && !dispensable))
+        if (space.problems().contains(LOW_HEAP) || (space.problems().contains(LOW_DISK) && !dispensable)) {
             return Alarm.RAISE;
+        }
         boolean hasRoom = space.hasRoom() && (dispensable || space.missingBytes() == 0);
         double room = duration(Condition.ROOM, hasRoom && own.mayClearAlarm());
         return room * config.electionTimeout().toNanos() >= CLEAR_ALARM_AFTER.toNanos() ? Alarm.CLEAR : Alarm.KEEP;

@@ -68,8 +68,9 @@ final class LeaseExpiryQueue {
             lease.expiresAt = Math.max(now, lease.ttlEndsAt + extensionMillis);
             lease.checkpointSeconds = info.remainingSeconds();
             // A timer that continues needs the extension only if it is about to run out.
-            if (lease.ttlEndsAt <= now + info.remainingSeconds() * 1000)
+            if (lease.ttlEndsAt <= now + info.remainingSeconds() * 1000) {
                 lease.expiresAt = Math.min(lease.expiresAt, Math.max(lease.ttlEndsAt, now + extensionMillis));
+            }
             all.add(lease);
         }
         if (all.size() >= MIN_LEASES_TO_SPREAD) spread(all);
@@ -234,7 +235,9 @@ final class LeaseExpiryQueue {
         return setCheckpoints(due, now);
     }
 
-    /** Returns up to {@code max} leases to checkpoint before a handover: those with the least share of their TTL left. */
+    /**
+     * Returns up to {@code max} leases to checkpoint before a handover: those with the least share of their TTL left.
+     */
     List<TrackedLease> checkpointOverdue(long now, int max) {
         if (checkpointMillis == Long.MAX_VALUE) return List.of();
         var byShareLeft = Comparator.<TrackedLease>comparingLong(
@@ -245,9 +248,10 @@ final class LeaseExpiryQueue {
     private static List<TrackedLease> setCheckpoints(List<TrackedLease> due, long now) {
         // A checkpoint that follows a clear in the log would outlast the renewal that waits for the clear.
         due.removeIf(lease -> !lease.renewals.isEmpty());
-        for (var lease : due)
+        for (var lease : due) {
             lease.checkpointSeconds =
                     Math.max(1, Math.min(Math.ceilDiv(lease.ttlEndsAt - now, 1000), lease.ttlSeconds));
+        }
         return due;
     }
 

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the lease responses that grow with the state: the keys of a lease, and the list of all leases. The scheduler bounds how
- * many are built at a time. A response whose objects would use more than half of the memory budget for responses fails with
- * {@link EtcdError#LEASE_LIST_TOO_LARGE}. Thread-safe.
+ * Builds the lease responses that grow with the state: the keys of a lease, and the list of all leases. The scheduler
+ * bounds how many are built at a time. A response whose objects would use more than half of the memory budget for
+ * responses fails with {@link EtcdError#LEASE_LIST_TOO_LARGE}. Thread-safe.
  */
 public record LeaseListings(ReadApi member) {
     /** Heap overhead of one key in a response, excluding its bytes. */
@@ -51,8 +51,9 @@ public record LeaseListings(ReadApi member) {
             withKeys.addKeys(key);
         }
         // Revoked meanwhile: the keys may be incomplete.
-        if (leases.find(response.getID()) == null)
+        if (leases.find(response.getID()) == null) {
             withKeys.setTTL(-1).clearGrantedTTL().clearKeys();
+        }
         return withKeys.build();
     }
 

@@ -51,7 +51,9 @@ record LeaseRequestHandler(
         }
     }
 
-    /** Takes the next step of a keep-alive. {@code kept} is the lease that it has kept from expiring until now, if any. */
+    /**
+     * Takes the next step of a keep-alive. {@code kept} is the lease that it has kept from expiring until now, if any.
+     */
     private void renew(PendingKeepAlive keepAlive, @Nullable TrackedLease kept) {
         var leases = leadership.leases();
         if (leases == null) {
@@ -104,10 +106,13 @@ record LeaseRequestHandler(
             return;
         }
         var lease = findApplied(leases, request.leaseId());
-        if (!confirmed && (lease == null || mayBeStale()))
+        if (!confirmed && (lease == null || mayBeStale())) {
             proposer.whenApplied(error -> new Lessor.TimeToLiveChecked(request, error));
-        else if (lease == null) respond(request, -1, 0);
-        else respond(request, Math.max(0, (lease.expiresAt - leadership.nowMillis()) / 1000), lease.ttlSeconds);
+        } else if (lease == null) {
+            respond(request, -1, 0);
+        } else {
+            respond(request, Math.max(0, (lease.expiresAt - leadership.nowMillis()) / 1000), lease.ttlSeconds);
+        }
     }
 
     /**
@@ -124,8 +129,8 @@ record LeaseRequestHandler(
     }
 
     /**
-     * Returns whether the local view of a lease may be stale, so that the request needs a linearizable read first
-     * (spec L-13, track record L3).
+     * Returns whether the local view of a lease may be stale, so that the request needs a linearizable read first (spec
+     * L-13, track record L3).
      *
      * <p>Another member may already have acknowledged a committed revocation that is not applied here. And if there are
      * other voters, one of them may have been elected and have revoked the lease without this member's knowledge. A

@@ -28,7 +28,10 @@ final class LeaseRevoker {
     /** Proposed revocations without an outcome, including those of earlier terms. */
     private int inFlight;
 
-    /** A lease with many keys whose revocation is in flight. The next revocation waits for it, so that other writes go between them. */
+    /**
+     * A lease with many keys whose revocation is in flight. The next revocation waits for it, so that other writes go
+     * between them.
+     */
     private @Nullable TrackedLease large;
 
     /** Keep-alives in the {@link TrackedLease#waiters} of all leases. */

@@ -220,8 +220,9 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         metrics.leaseGranted(granted.ttlSeconds());
         var leases = leadership.leases();
         if (leases == null) return;
-        if (!requests.tracksLatestGrant(granted.leaseId()))
+        if (!requests.tracksLatestGrant(granted.leaseId())) {
             leases.grant(granted.leaseId(), granted.ttlSeconds(), granted.grantId(), leadership.nowMillis());
+        }
         Objects.requireNonNull(leases.find(granted.leaseId())).clientHash = granted.clientHash();
     }
 

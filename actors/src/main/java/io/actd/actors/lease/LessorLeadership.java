@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Lessor}'s state for one term of leadership: whether that leadership is confirmed, and the expiry queue.
- * Leadership is confirmed by a linearizable read, after the promotion and again after each stall of the process
- * (spec L-13). On every member, it also times the checkpoints, for a later promotion. Confined to the lessor.
+ * Leadership is confirmed by a linearizable read, after the promotion and again after each stall of the process (spec
+ * L-13). On every member, it also times the checkpoints, for a later promotion. Confined to the lessor.
  */
 final class LessorLeadership {
     private final ReadApi member;
@@ -148,8 +148,8 @@ final class LessorLeadership {
     }
 
     /**
-     * Confirms leadership again after a stall, before the lessor serves a request or revokes a lease: the peers may have
-     * elected a new leader while this process was paused (spec L-13, track record L1).
+     * Confirms leadership again after a stall, before the lessor serves a request or revokes a lease: the peers may
+     * have elected a new leader while this process was paused (spec L-13, track record L1).
      */
     void detectStall() {
         long now = clock.nanoTime();

@@ -18,7 +18,8 @@ final class TrackedLease {
     /** The part of {@link #expiresAt} that only spreads out the expiries after a promotion. */
     long spreadMillis;
     /**
-     * Its queue position, valid while {@link #queued}. Later than {@link #expiresAt} only after a failed revocation or a slow renewal.
+     * Its queue position, valid while {@link #queued}. Later than {@link #expiresAt} only after a failed revocation or
+     * a slow renewal.
      */
     long queuedAt;
     /** False while its revocation waits or is in flight. */
@@ -30,7 +31,10 @@ final class TrackedLease {
     /** Keep-alives that wait for the revocation (spec L-12). */
     final List<PendingKeepAlive> waiters = new ArrayList<>(0);
 
-    /** Keep-alives that arrived before the expiry, and wait for a read or a proposal. The lease does not expire meanwhile (spec L-13). */
+    /**
+     * Keep-alives that arrived before the expiry, and wait for a read or a proposal. The lease does not expire
+     * meanwhile (spec L-13).
+     */
     final List<PendingKeepAlive> renewals = new ArrayList<>(0);
 
     TrackedLease(long id, long ttlSeconds, long grantId) {

@@ -46,7 +46,8 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
     private static final int TICKS_PER_PERIOD = 10;
 
     /**
-     * When to compact, and to which revision: the one that the store had {@code retainedTicks} ago, less {@code retainedRevisions}.
+     * When to compact, and to which revision: the one that the store had {@code retainedTicks} ago, less
+     * {@code retainedRevisions}.
      *
      * @param periodTicks the ticks between two compactions; a failed one is repeated at the next tick
      */
@@ -66,7 +67,10 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
     private final Clock clock;
     private final Schedule schedule;
 
-    /** The store's revision at each tick, also while another member leads. Once there are enough, the first is one retention period old. */
+    /**
+     * The store's revision at each tick, also while another member leads. Once there are enough, the first is one
+     * retention period old.
+     */
     private final Deque<Long> samples = new ArrayDeque<>();
 
     private int ticksUntilDue;

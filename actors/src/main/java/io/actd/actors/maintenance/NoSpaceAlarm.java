@@ -26,9 +26,9 @@ public final class NoSpaceAlarm {
                 .addKeyValue("held-bytes", share.usedBytes())
                 .addKeyValue("limit-bytes", share.limitBytes())
                 .addKeyValue("key-index-bytes", member.state().store().indexBytes())
-                .log(
-                        "keys, revisions and leases have filled their part of the heap; raising alarm NOSPACE. Delete keys or"
-                                + " revoke leases, and compact, or give every member a larger heap");
+                .log("keys, revisions and leases have filled their part of the"
+                        + " heap; raising alarm NOSPACE. Delete keys or"
+                        + " revoke leases, and compact, or give every member a larger heap");
     }
 
     /** Returns the command that raises NOSPACE for this member. It has no effect if the alarm is already active. */
@@ -44,8 +44,8 @@ public final class NoSpaceAlarm {
 
     /**
      * Returns the ID of a member whose alarm this one may clear once it has room. That is its own, or that of a member
-     * which cannot: one that was removed, has become a replica, or has not followed this leader for {@code silence}.
-     * An alarm that a client has raised is never cleared.
+     * which cannot: one that was removed, has become a replica, or has not followed this leader for {@code silence}. An
+     * alarm that a client has raised is never cleared.
      */
     public static Optional<Long> findClearable(MemberApi member, Duration silence) {
         var alarms = member.state().alarms();

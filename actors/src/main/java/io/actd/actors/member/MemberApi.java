@@ -22,10 +22,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/**
- * A running member, as its process sees it: its state and log, leases, watches and membership.
- * Thread-safe.
- */
+/** A running member, as its process sees it: its state and log, leases, watches and membership. Thread-safe. */
 public interface MemberApi extends ProposalApi, ReadApi {
     /** The dispatcher for streams and watches, thousands of which must not delay leases or unary calls. */
     DispatcherSelector CLIENT_DISPATCHER = DispatcherSelector.fromConfig("actd.client-dispatcher");
@@ -80,20 +77,24 @@ public interface MemberApi extends ProposalApi, ReadApi {
     }
 
     /**
-     * Asks a member, which may be this one, for its status. The stage never fails. If the member is not
-     * connected or does not respond within an election timeout, the result has only {@code reachable}. It never has {@code member}.
+     * Asks a member, which may be this one, for its status. The stage never fails. If the member is not connected or
+     * does not respond within an election timeout, the result has only {@code reachable}. It never has {@code member}.
      */
     CompletionStage<MemberStatus> statusOf(long memberId);
 
-    /** Asks all members at once, so that their applied indexes can be compared. Like {@link #statusOf}, but each result has {@code member}. */
+    /**
+     * Asks all members at once, so that their applied indexes can be compared. Like {@link #statusOf}, but each result
+     * has {@code member}.
+     */
     default CompletionStage<List<MemberStatus>> statuses() {
         CompletionStage<ImmutableList.Builder<MemberStatus>> all =
                 CompletableFuture.completedStage(ImmutableList.builder());
-        for (var each : state().members().all())
+        for (var each : state().members().all()) {
             all = all.thenCombine(
                     statusOf(each.getID()),
                     (list, status) ->
                             list.add(status.toBuilder().setMember(each).build()));
+        }
         return all.thenApply(ImmutableList.Builder::build);
     }
 

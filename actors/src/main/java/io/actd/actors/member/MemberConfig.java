@@ -6,8 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The configuration of one member. IDs and initial members are already computed
- * (spec OP-38).
+ * The configuration of one member. IDs and initial members are already computed (spec OP-38).
  *
  * @param self this member's ID, name, peer URLs and client URLs
  * @param start how to start; once there is a WAL, only {@code FORCE_NEW_CLUSTER} has an effect
@@ -20,13 +19,13 @@ import java.util.List;
  * @param electionTimeout a multiple of {@code heartbeat}
  * @param preVote whether an election starts with a pre-vote (thesis §9.6)
  * @param avoidsSlowMembers whether this member reacts if it is much slower than the others (ADR 26)
- * @param initialTickAdvance whether to shorten the first election timeout if there is no member to wait for
- *     (spec operations.md §2.1)
+ * @param initialTickAdvance whether to shorten the first election timeout if there is no member to wait for (spec
+ *     operations.md §2.1)
  * @param snapshotCount applied entries between two snapshots
  * @param catchupEntries entries retained for slow followers
  * @param quotaBytes the effective space quota; 0 or less for none
- * @param diskReserveBytes free space on the disks of the store and the WAL below which this member is short of space;
- *     0 for none
+ * @param diskReserveBytes free space on the disks of the store and the WAL below which this member is short of space; 0
+ *     for none
  * @param maxRequestBytes size of the largest replicated command
  * @param watchProgressInterval interval of progress notifications (spec W-21)
  * @param leaseCheckpointInterval how often the remaining TTL of long leases is replicated (spec L-7); zero disables it
@@ -78,7 +77,8 @@ public record MemberConfig(
      *
      * @param strict whether to reject changes that would leave the cluster without a quorum (spec OP-56, M-7)
      * @param maxLearners maximum number of learners (spec M-5)
-     * @param autoJoin whether this process joins its cluster without an operator, and may do so again after it was removed
+     * @param autoJoin whether this process joins its cluster without an operator, and may do so again after it was
+     *     removed
      * @param zone the failure domain of this member; empty if it has none
      */
     public record Reconfiguration(boolean strict, int maxLearners, boolean autoJoin, String zone) {

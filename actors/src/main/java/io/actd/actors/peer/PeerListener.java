@@ -16,7 +16,9 @@ public interface PeerListener {
      */
     void onUnreachable(long peer);
 
-    /** Called when the process of this peer has closed all connections, and its address has stopped accepting new ones. */
+    /**
+     * Called when the process of this peer has closed all connections, and its address has stopped accepting new ones.
+     */
     default void onDown(long peer) {}
 
     /**

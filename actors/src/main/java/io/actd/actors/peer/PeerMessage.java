@@ -29,7 +29,10 @@ public sealed interface PeerMessage {
     /** Returns the member ID of the receiver. */
     long to();
 
-    /** Returns whether the message travels on the Pipeline channel, as all do that may be large. The Stream channel carries the others. */
+    /**
+     * Returns whether the message travels on the Pipeline channel, as all do that may be large. The Stream channel
+     * carries the others.
+     */
     default boolean usesPipeline() {
         return switch (this) {
             case Raft(var message) ->

@@ -37,8 +37,8 @@ public final class PeerQueries {
     }
 
     /**
-     * Sends a request once, and returns its response. The result is empty after the timeout. A caller that completes
-     * or cancels it ends the query.
+     * Sends a request once, and returns its response. The result is empty after the timeout. A caller that completes or
+     * cancels it ends the query.
      *
      * @param request has an ID that this member has not sent to the peer before, not even from an earlier process
      * @throws IllegalArgumentException if the request is not for a status, a report, records or a hash
@@ -75,8 +75,9 @@ public final class PeerQueries {
     /** Answers a peer's request. One that nobody serves times out at its sender. */
     public void onRequest(PeerMessage.Protobuf request) {
         var responder = responders.get(request.envelope().getBodyCase());
-        if (responder != null)
+        if (responder != null) {
             responder.apply(request.envelope()).thenApply(request::reply).thenAccept(peers::send);
+        }
     }
 
     /**

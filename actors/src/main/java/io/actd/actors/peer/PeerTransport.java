@@ -8,13 +8,14 @@ import java.util.Collection;
  */
 public interface PeerTransport {
     /**
-     * Sends without waiting. The message may be dropped, which is counted. See {@link PeerMessage#usesPipeline} for its channel.
+     * Sends without waiting. The message may be dropped, which is counted. See {@link PeerMessage#usesPipeline} for its
+     * channel.
      */
     void send(PeerMessage message);
 
     /**
-     * Returns false if everything that was exchanged with this peer since that time has arrived, or is still on its way over a live
-     * connection. Sending it again would then only make a slow link slower.
+     * Returns false if everything that was exchanged with this peer since that time has arrived, or is still on its way
+     * over a live connection. Sending it again would then only make a slow link slower.
      *
      * @param sinceNanos on the member's clock
      */
@@ -31,8 +32,9 @@ public interface PeerTransport {
     /**
      * Sets the addresses at which a member is dialed besides the URLs from {@link #members}.
      *
-     * <p>If {@link #members} did not list that member, this call adds it until the next call of {@link #members}. It has joined by a
-     * change that this member has not applied yet. It may be the leader by now, and this member must respond to it to receive that change.
+     * <p>If {@link #members} did not list that member, this call adds it until the next call of {@link #members}. It
+     * has joined by a change that this member has not applied yet. It may be the leader by now, and this member must
+     * respond to it to receive that change.
      */
     void introduce(PeerAddress member);
 

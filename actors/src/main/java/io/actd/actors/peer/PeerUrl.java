@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.Address;
 
 /**
- * A peer URL: {@code http[s]://HOST:PORT} or {@code unix[s]://PATH}. Like etcd, and unlike {@link URI}, it accepts host names such as
- * {@code etcd_1}.
+ * A peer URL: {@code http[s]://HOST:PORT} or {@code unix[s]://PATH}. Like etcd, and unlike {@link URI}, it accepts host
+ * names such as {@code etcd_1}.
  *
  * @param host an IPv6 address without brackets; empty for all local addresses; the path of a Unix socket
  * @param port -1 for a Unix socket

@@ -46,8 +46,9 @@ public final class RateLimitedLogger {
         if (known == null) {
             known = new Subject();
             subjects.put(subject, known);
-            if (subjects.size() > MAX_SUBJECTS)
+            if (subjects.size() > MAX_SUBJECTS) {
                 subjects.remove(subjects.keySet().iterator().next());
+            }
         }
         var line = error == null ? log.atWarn() : log.atWarn().addKeyValue("error", error);
         if (known.suppressed == 0) line.log(text);

@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers as Pekko Cluster sees them: advice for a {@code MembershipController}, and a metric. It never affects a quorum.
+ * The peers as Pekko Cluster sees them: advice for a {@code MembershipController}, and a metric. It never affects a
+ * quorum.
  *
  * @param joined whether this member has joined the Pekko cluster
  * @param peers sorted by member ID, compared as unsigned
@@ -23,7 +24,8 @@ public record Reachability(boolean joined, List<Peer> peers) {
      *
      * @param address the address of its actor system
      * @param state Pekko's member status, or null if the Pekko cluster does not know it or has downed it
-     * @param reachable whether it is in the Pekko cluster, no node reports it as unreachable, and this member is connected to it
+     * @param reachable whether it is in the Pekko cluster, no node reports it as unreachable, and this member is
+     *     connected to it
      * @param zone empty if it has none, or is absent
      * @param outdated whether another node runs a newer release
      */

@@ -14,22 +14,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hierarchical weighted fair queuing (Bennett and Zhang, 1996). The classes that have items share the service by their weights, the clients
- * of a class share it equally, and so do the connections of a client. Shares are measured in cost, whose unit the owner chooses.
+ * Hierarchical weighted fair queuing (Bennett and Zhang, 1996). The classes that have items share the service by their
+ * weights, the clients of a class share it equally, and so do the connections of a client. Shares are measured in cost,
+ * whose unit the owner chooses.
  *
  * <p>An operation takes logarithmic time in the number of flows. An empty queue remembers nothing. Not thread-safe.
  */
 public final class FairQueue<T> {
     /*
-     * The virtual start time of a node advances by its cost divided by its weight. Its parent serves the child whose next item would finish
-     * first, so a cheap request overtakes expensive ones. The parent's virtual time is the weighted mean of its children's start times, and a
-     * new child starts there. A child without items stays until that time has reached its own: pausing between requests clears no debt.
+     * The virtual start time of a node advances by its cost divided by its weight. Its parent serves the child whose
+     * next item would finish first, so a cheap request overtakes expensive ones. The parent's virtual time is the
+     * weighted mean of its children's start times, and a new child starts there. A child without items stays until that
+     * time has reached its own: pausing between requests clears no debt.
      */
 
     /** Bounds the memory for connections that have come and gone while their parent always had items. */
     private static final int MAX_IDLE_CHILDREN = 1024;
 
-    /** Names the items that are served in the order of their arrival. Clients and connections are compared with {@code equals}. */
+    /**
+     * Names the items that are served in the order of their arrival. Clients and connections are compared with
+     * {@code equals}.
+     */
     public interface Flow {
         Operation.Priority priority();
 

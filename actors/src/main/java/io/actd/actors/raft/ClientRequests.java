@@ -99,17 +99,18 @@ final class ClientRequests {
     }
 
     /**
-     * Finds out which of these requests an installed snapshot has left without a response. The leader may still be holding
-     * some of them, or may not have received them. It appends a member's proposals in order, so those that are still
-     * pending after a later no-op will not be applied here. They fail with etcd's error for an unknown outcome.
+     * Finds out which of these requests an installed snapshot has left without a response. The leader may still be
+     * holding some of them, or may not have received them. It appends a member's proposals in order, so those that are
+     * still pending after a later no-op will not be applied here. They fail with etcd's error for an unknown outcome.
      */
     void onResponsesMayBeLost(List<Long> requestIds) {
         var member = dependencies.proposals();
         member.propose(member.alarmCommand(AlarmAction.GET, 0, AlarmType.NONE), outcome -> {
             if (outcome instanceof Outcome.Failure) return; // the requests may still be applied, or else time out
             for (long requestId : requestIds) {
-                if (pending.complete(requestId, Outcome.failure(EtcdError.TIMEOUT_CONNECTION_LOST)))
+                if (pending.complete(requestId, Outcome.failure(EtcdError.TIMEOUT_CONNECTION_LOST))) {
                     dependencies.metrics().count(MemberCounter.PROPOSALS_FAILED, 1);
+                }
             }
         });
     }

@@ -38,7 +38,9 @@ final class ConfChangeQueue {
         if (next.change() instanceof MemberChange.Promote promote) error = checkPromotion(raft, promote.memberId());
         if (next.change() instanceof MemberChange.Automatic(var change, long term)
                 && term != 0
-                && (term != raft.currentTerm() || raft.leader() != self)) error = EtcdError.LEADER_CHANGED;
+                && (term != raft.currentTerm() || raft.leader() != self)) {
+            error = EtcdError.LEADER_CHANGED;
+        }
         if (error == null) return next;
         reject(next, error);
         return null;
@@ -50,8 +52,9 @@ final class ConfChangeQueue {
      */
     private @Nullable EtcdError checkPromotion(Raft raft, long memberId) {
         var leaderMatch = raft.matchIndex(self);
-        if (leaderMatch.isEmpty())
+        if (leaderMatch.isEmpty()) {
             return EtcdError.LEADER_CHANGED; // this member was the leader when the request arrived
+        }
         var learnerMatch = raft.matchIndex(memberId);
         if (learnerMatch.isEmpty()) return EtcdError.MEMBER_NOT_FOUND;
         return learnerMatch.getAsLong() < leaderMatch.getAsLong() * 0.9 ? EtcdError.LEARNER_NOT_READY : null;

@@ -5,10 +5,11 @@ import io.actd.raft.Message;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * The behavior of a follower (§5.2). The Raft core forwards client requests to the leader, and this behavior resends the proposals that are
- * lost on the way. Requests are held while no leader is known.
+ * The behavior of a follower (§5.2). The Raft core forwards client requests to the leader, and this behavior resends
+ * the proposals that are lost on the way. Requests are held while no leader is known.
  *
- * <p>A pre-vote (thesis §9.6) belongs to this behavior too. It does not end the term, so the leader may still append those proposals.
+ * <p>A pre-vote (thesis §9.6) belongs to this behavior too. It does not end the term, so the leader may still append
+ * those proposals.
  */
 final class FollowerBehavior extends RoleBehavior {
     private final ForwardedProposals forwarded;
@@ -38,8 +39,9 @@ final class FollowerBehavior extends RoleBehavior {
      * term is repeated once an entry of this term is applied.
      */
     private void onUnsent(Message.ForwardedProposal proposal) {
-        if (proposal.term() == driver.status().term())
+        if (proposal.term() == driver.status().term()) {
             forwarded.reclaim(proposal).forEach(driver.batcher()::defer);
+        }
     }
 
     private void onApplierReport(RaftNode.FromApplier message) {

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
  * ({@link ProposalDeduplicator}).
  *
  * <p>The leader appends batches in the order in which they were sent, so a batch is lost if a later one completes
- * first. It is presumed lost if no batch has completed for a second while it waited, and the transport may have lost it.
+ * first. It is presumed lost if no batch has completed for a second while it waited, and the transport may have lost
+ * it.
  *
  * <p>Holds only request ids; the commands are in {@link PendingResponses}, which bounds them.
  */
@@ -60,8 +61,9 @@ final class ForwardedProposals {
 
     /** Starts tracking a batch that was sent to the leader. */
     void onSent(ForwardedProposal proposal, long nowNanos) {
-        if (proposal.type() == Entry.Type.NORMAL && RepeatedProposal.fitsOneMessage(proposal.payloads()))
+        if (proposal.type() == Entry.Type.NORMAL && RepeatedProposal.fitsOneMessage(proposal.payloads())) {
             batches.addLast(new Batch(proposal, nowNanos));
+        }
     }
 
     /**
@@ -100,9 +102,11 @@ final class ForwardedProposals {
             }
             boolean overdue = nowNanos - batch.sentNanos >= RESEND_AFTER_NANOS;
             boolean stalled = nowNanos - lastCompletionNanos >= RESEND_AFTER_NANOS;
-            if (laterCompleted && !batch.resent) lost.add(batch);
-            else if (overdue && (laterCompleted || stalled) && mayHaveLost.test(batch.to, batch.sentNanos))
+            if (laterCompleted && !batch.resent) {
                 lost.add(batch);
+            } else if (overdue && (laterCompleted || stalled) && mayHaveLost.test(batch.to, batch.sentNanos)) {
+                lost.add(batch);
+            }
         }
         for (var batch : lost.reversed()) resend(batch, nowNanos);
     }

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * The proposals that a leader does not append yet, because the follower that forwarded them may need a snapshot. A follower
- * responds to its client when it applies the entry, and it never applies an entry that a snapshot contains.
+ * The proposals that a leader does not append yet, because the follower that forwarded them may need a snapshot. A
+ * follower responds to its client when it applies the entry, and it never applies an entry that a snapshot contains.
  *
  * <p>The proposals of each follower keep their order. Those that exceed the limit in bytes are released at once.
  */

@@ -14,8 +14,8 @@ import java.util.List;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * The behavior of the leader (§5.3). It accepts the proposals of its clients and of the followers, sends snapshots, and keeps the lessor
- * promoted until it steps down.
+ * The behavior of the leader (§5.3). It accepts the proposals of its clients and of the followers, sends snapshots, and
+ * keeps the lessor promoted until it steps down.
  */
 final class LeaderBehavior extends RoleBehavior {
     private final ProposalDeduplicator deduplicator = new ProposalDeduplicator();
@@ -92,9 +92,10 @@ final class LeaderBehavior extends RoleBehavior {
     }
 
     private void onTick() {
-        if (driver.tick())
+        if (driver.tick()) {
             held.expire(
                     driver.nanoTime() - dependencies.config().requestTimeout().toNanos());
+        }
     }
 
     @Override

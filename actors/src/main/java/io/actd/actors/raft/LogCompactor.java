@@ -46,8 +46,9 @@ final class LogCompactor {
     }
 
     /**
-     * Writes a snapshot record if enough entries or bytes have been appended since the last one, or if the membership may have
-     * changed. A member that starts without its store takes the membership from that record, and cannot campaign with an outdated one.
+     * Writes a snapshot record if enough entries or bytes have been appended since the last one, or if the membership
+     * may have changed. A member that starts without its store takes the membership from that record, and cannot
+     * campaign with an outdated one.
      *
      * @param retainAfterIndex peers still need the entries after this index
      */

@@ -34,8 +34,11 @@ final class ProposalDeduplicator {
         }
 
         boolean acceptResend(long batchId) {
-            if (batchId <= maxEvictedId || accepted.contains(batchId) || acceptedResends.size() >= MAX_TRACKED_BATCHES)
+            if (batchId <= maxEvictedId
+                    || accepted.contains(batchId)
+                    || acceptedResends.size() >= MAX_TRACKED_BATCHES) {
                 return false;
+            }
             return acceptedResends.add(batchId);
         }
     }

@@ -169,7 +169,9 @@ final class RaftDriver {
         if (!newRole
                 && !newLeader
                 && core.commitIndex() == status.commitIndex()
-                && core.persistedIndex() == status.persistedIndex()) return;
+                && core.persistedIndex() == status.persistedIndex()) {
+            return;
+        }
         status = new RaftStatus(
                 core.role(), core.leader(), core.currentTerm(), core.commitIndex(), core.persistedIndex());
         if (newRole) logRole();
@@ -224,8 +226,9 @@ final class RaftDriver {
 
     private void onReceive(Message message) {
         if (message instanceof Message.TimeoutNow) onCampaign(message.term() + 1, true);
-        if (message instanceof Message.RequestVote vote && !vote.preVote())
+        if (message instanceof Message.RequestVote vote && !vote.preVote()) {
             onCampaign(vote.term(), vote.leadershipTransfer());
+        }
         feed(new Event.Receive(message));
     }
 
@@ -242,7 +245,10 @@ final class RaftDriver {
 
     // ---- client requests
 
-    /** Returns the behavior for the next message. The batched requests are submitted after the messages that are now in the mailbox. */
+    /**
+     * Returns the behavior for the next message. The batched requests are submitted after the messages that are now in
+     * the mailbox.
+     */
     RoleBehavior next() {
         if (status().hasLeader() && !batchScheduled && (batcher().hasBatch() || requests.reads.hasBatch())) {
             batchScheduled = true;
@@ -254,8 +260,9 @@ final class RaftDriver {
     private void submitBatch() {
         batchScheduled = false;
         if (!status().hasLeader()) return;
-        if (batcher().hasBatch())
+        if (batcher().hasBatch()) {
             feed(new Event.Propose(Entry.Type.NORMAL, batcher().takeProposals(status.term())));
+        }
         if (requests.reads.hasBatch()) feed(requests.reads.takeBatch());
     }
 
@@ -299,8 +306,9 @@ final class RaftDriver {
             compactor.onLogStart(batch.snapshot);
             feed(installer.onPersisted(batch.snapshot));
         }
-        if (!batch.lastIds.isEmpty())
+        if (!batch.lastIds.isEmpty()) {
             dependencies.metrics().persisted(batch.lastIds.getLast().index());
+        }
         for (var last : batch.lastIds) feed(new Event.Persisted(last));
     }
 
@@ -324,7 +332,10 @@ final class RaftDriver {
 
     // ---- time
 
-    /** Advances the time of the core and of the requests. Returns false for a tick that follows the last one too closely. */
+    /**
+     * Advances the time of the core and of the requests. Returns false for a tick that follows the last one too
+     * closely.
+     */
     boolean tick() {
         if (!tickCoalescer.acceptTick()) return false;
 

@@ -158,8 +158,9 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
 
     /** Fails the node if its WAL writer or its applier has failed. Only the applier is recoverable. */
     static Behavior<Command> failWithChild(Signal signal, ActorRef<?> applier) {
-        if (signal instanceof ChildFailed failed)
+        if (signal instanceof ChildFailed failed) {
             throw new ActorFailedException(failed, applier.equals(failed.getRef()));
+        }
         return Behaviors.unhandled();
     }
 

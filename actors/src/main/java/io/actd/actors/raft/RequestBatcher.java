@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Batches proposals for the Raft core: those that are in the mailbox together form one batch. While no leader
- * is known, up to {@link #MAX_HELD} proposals are held.
+ * Batches proposals for the Raft core: those that are in the mailbox together form one batch. While no leader is known,
+ * up to {@link #MAX_HELD} proposals are held.
  */
 final class RequestBatcher {
     static final int MAX_HELD = 4096;

@@ -16,8 +16,8 @@ import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * The behavior of the {@link RaftNode} in one role and one term. It owns what only that role needs, so leaving the role disposes of it. The
- * {@link RaftDriver} chooses the next behavior whenever the Raft core changes its role or its term.
+ * The behavior of the {@link RaftNode} in one role and one term. It owns what only that role needs, so leaving the role
+ * disposes of it. The {@link RaftDriver} chooses the next behavior whenever the Raft core changes its role or its term.
  */
 abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Command>
         permits FollowerBehavior, CandidateBehavior, LeaderBehavior {
@@ -44,7 +44,10 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
     /** Handles a message, and passes whatever all roles have in common to {@link RaftDriver#on}. */
     abstract void handle(RaftNode.Command command);
 
-    /** Executes an effect by handing it to an actor or a queue. It never calls the core, because results come back as messages. */
+    /**
+     * Executes an effect by handing it to an actor or a queue. It never calls the core, because results come back as
+     * messages.
+     */
     void execute(Effect effect) {
         switch (effect) {
             case Effect.Persist persist -> driver.wal.add(persist);

@@ -4,8 +4,8 @@ import java.time.Duration;
 
 /**
  * Limits the rate of a leader's snapshot transfers while they delay its clients. The signal is the commit latency: the
- * time from appending an entry until it is applied. That includes the WAL sync, the round trip to the followers, and any
- * wait for a processor.
+ * time from appending an entry until it is applied. That includes the WAL sync, the round trip to the followers, and
+ * any wait for a processor.
  *
  * <p>A commit is slow if it takes 50 ms more than twice the usual time. Each slow commit at least doubles the interval
  * between two chunks, and the interval halves every 250 ms. A transfer thus runs at full speed unless slow commits keep

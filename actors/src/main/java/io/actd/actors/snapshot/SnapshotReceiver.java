@@ -29,13 +29,13 @@ import org.slf4j.event.Level;
 /**
  * Receives snapshots from leaders, and loads the latest complete one when it is to be installed.
  *
- * <p>Senders: the peer message router sends {@link Chunk}, the {@code RaftNode} {@link Open}.
- * Bounds: one transfer at a time, limited by its sender's window; a newer
- * transfer replaces it (D18). Failures: if a transfer is interrupted, its store is kept and the next transfer resumes in
- * it. If the data is corrupt or cannot be written, the sender is notified and the store is deleted. If this actor fails,
- * the member stops. Runs on the blocking dispatcher.
+ * <p>Senders: the peer message router sends {@link Chunk}, the {@code RaftNode} {@link Open}. Bounds: one transfer at a
+ * time, limited by its sender's window; a newer transfer replaces it (D18). Failures: if a transfer is interrupted, its
+ * store is kept and the next transfer resumes in it. If the data is corrupt or cannot be written, the sender is
+ * notified and the store is deleted. If this actor fails, the member stops. Runs on the blocking dispatcher.
  *
- * <p>A snapshot never uses the disk's reserve. If it does not fit, the receiver rejects it, and repeats the rejection until there is room.
+ * <p>A snapshot never uses the disk's reserve. If it does not fit, the receiver rejects it, and repeats the rejection
+ * until there is room.
  */
 public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiver.Command> {
     /** The messages of the receiver. */
@@ -60,7 +60,9 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
     /** The snapshot is loaded. It takes effect once the WAL records it. */
     public record Opened(SnapshotMetadata metadata, ReceivedSnapshot snapshot) implements OpenResponse {}
 
-    /** The snapshot is complete, but can be loaded only after the applier has freed the key index of the current store. */
+    /**
+     * The snapshot is complete, but can be loaded only after the applier has freed the key index of the current store.
+     */
     public record NeedsMemory(SnapshotMetadata metadata) implements OpenResponse {}
 
     /** The snapshot is incomplete, was superseded by a newer one, or cannot be loaded. */
@@ -326,16 +328,18 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
                     .machine()
                     .load(new BufferedBackend(
                             backend, dependencies.environment().failpoints()));
-            if (loaded.snapshotMetadata().id().equals(metadata.id()))
+            if (loaded.snapshotMetadata().id().equals(metadata.id())) {
                 return new ReceivedSnapshot(dependencies.stores().takePending(), loaded);
+            }
             loaded.close();
         } catch (UncheckedIOException e) {
             getContext().getLog().error("failed to load received snapshot at index {}", metadata.index(), e);
         }
         deletePendingUpTo(Long.MAX_VALUE);
-        if (dependencies.machine().view().store().isIndexReleased())
+        if (dependencies.machine().view().store().isIndexReleased()) {
             throw new IllegalStateException(
                     "the snapshot cannot be loaded, and only a restart can reload the local store");
+        }
         return null;
     }
 
@@ -344,11 +348,12 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
     private void onTick() {
         if (opened != null && isApplied(opened.metadata())) opened = null;
         if (complete != null && isApplied(complete.metadata())) closeComplete();
-        if (current == null && complete == null)
+        if (current == null && complete == null) {
             deletePendingUpTo(
                     dependencies.room().measure().spareBytes() < 0
                             ? Long.MAX_VALUE
                             : dependencies.machine().view().appliedIndex());
+        }
         if (now() - lastChunkNanos > dependencies.settings().idleTimeout().toNanos()) {
             // No delayed chunk can arrive by now, and a leader whose clock was set back must eventually be accepted
             // again.

@@ -19,7 +19,10 @@ public final class SnapshotRoom {
         return disk.get();
     }
 
-    /** Returns the further space that a rejected snapshot needs; 0 if there is no such snapshot, or it fits now. Blocking I/O. */
+    /**
+     * Returns the further space that a rejected snapshot needs; 0 if there is no such snapshot, or it fits now.
+     * Blocking I/O.
+     */
     public long missingBytes() {
         long bytes = awaitedBytes;
         return bytes == 0 ? 0 : measure().missingFor(bytes);

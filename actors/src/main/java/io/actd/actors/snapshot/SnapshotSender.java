@@ -26,10 +26,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *
  * <p>Senders: {@link SnapshotSenders} forwards the receiver's acknowledgements. Bounds: one window of chunks is in
  * flight and buffered for resending, and the {@link SnapshotPacer} limits the rate. As in TCP's slow start, the window
- * begins with one chunk, grows with each acknowledged one, and begins again after a loss. It shrinks while chunks take long, because
- * entries wait behind them. Failures: if the transfer fails or the
- * receiver times out, it is reported as undelivered, and the Raft core retries after the peer's next heartbeat
- * response. Runs on the blocking dispatcher.
+ * begins with one chunk, grows with each acknowledged one, and begins again after a loss. It shrinks while chunks take
+ * long, because entries wait behind them. Failures: if the transfer fails or the receiver times out, it is reported as
+ * undelivered, and the Raft core retries after the peer's next heartbeat response. Runs on the blocking dispatcher.
  */
 public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.Command> {
     /** The messages of a sender. */
@@ -101,7 +100,8 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         this.peer = peer;
         this.transferId = transferId;
         this.owner = owner;
-        this.encoder = SnapshotEncoder.of(source.machine().view(), source.self().incarnationId(), settings.chunkBytes());
+        this.encoder =
+                SnapshotEncoder.of(source.machine().view(), source.self().incarnationId(), settings.chunkBytes());
         this.pacer = pacer;
         long windowBytes = source.environment().memory().of(LogMemory.UNSENT).limitBytes() / WINDOWS_IN_BUDGET;
         this.maxWindowChunks = Math.clamp(windowBytes / settings.chunkBytes(), 1, settings.windowChunks());
@@ -204,8 +204,9 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         lastAckNanos = now();
         // The receiver requests chunks that it has already acknowledged, so it has restarted.
         if (ack.getNextSeq() == 0 && nextSeq > inFlight.size() + lost.size()) return fail("receiver restarted");
-        if (!ack.getResumeAfter().isEmpty())
+        if (!ack.getResumeAfter().isEmpty()) {
             encoder.resumeAfter(ack.getResumeAfter().toByteArray());
+        }
         for (var chunks : List.of(inFlight, lost)) {
             while (!chunks.isEmpty() && chunks.getFirst().seq() < ack.getNextSeq()) {
                 chunks.removeFirst();
@@ -222,7 +223,9 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         long now = now();
         if (now - lastAckNanos > settings.idleTimeout().toNanos()) return fail("timed out waiting for acknowledgement");
         if (now - Math.max(lastSendNanos, lastAckNanos)
-                <= settings.resendAfter().toNanos()) return this;
+                <= settings.resendAfter().toNanos()) {
+            return this;
+        }
         if (!sentNanos.isEmpty() && !source.peers().mayHaveLost(peer, sentNanos.getFirst())) return this;
         sentNanos.clear();
         // The receiver may only be busy, and would have to queue every window that is sent again.

@@ -55,7 +55,10 @@ public final class SnapshotSenders<C> {
         this.transferIds = transferIds;
     }
 
-    /** Returns the IDs for all transfers of a process. A later process has higher ones, so that a receiver recognizes a delayed chunk. */
+    /**
+     * Returns the IDs for all transfers of a process. A later process has higher ones, so that a receiver recognizes a
+     * delayed chunk.
+     */
     public static LongSupplier newTransferIds(Clock clock) {
         return new AtomicLong(clock.epochMillis() << 16)::incrementAndGet;
     }
@@ -91,7 +94,10 @@ public final class SnapshotSenders<C> {
         return true;
     }
 
-    /** Records that the leader has appended this entry. The latency of one entry at a time is measured to pace the transfers. */
+    /**
+     * Records that the leader has appended this entry. The latency of one entry at a time is measured to pace the
+     * transfers.
+     */
     public void onAppended(long index) {
         if (timedIndex != 0) return;
         timedIndex = index;

@@ -21,7 +21,10 @@ public final class ActorFailedException extends IllegalStateException {
         this.recoverable = recoverable;
     }
 
-    /** Returns whether the member may open its files again. After an I/O error or a broken invariant it cannot trust them. */
+    /**
+     * Returns whether the member may open its files again. After an I/O error or a broken invariant it cannot trust
+     * them.
+     */
     public boolean allowsReopening() {
         return Throwables.getCausalChain(this).stream()
                 .noneMatch(cause -> cause instanceof Error

@@ -27,12 +27,18 @@ public final class Supervision {
                 : behavior;
     }
 
-    /** Restarts the actor after an exception, as {@code actd.supervision.restart} says. Use it for actors that clients wait for. */
+    /**
+     * Restarts the actor after an exception, as {@code actd.supervision.restart} says. Use it for actors that clients
+     * wait for.
+     */
     public static <T> Behavior<T> restartOnFailure(Behavior<T> behavior, Failpoints failpoints) {
         return restart(behavior, failpoints, "restart");
     }
 
-    /** Restarts the actor after an exception, as {@code actd.supervision.slow-restart} says. Use it for actors that work in the background. */
+    /**
+     * Restarts the actor after an exception, as {@code actd.supervision.slow-restart} says. Use it for actors that work
+     * in the background.
+     */
     public static <T> Behavior<T> restartSlowly(Behavior<T> behavior, Failpoints failpoints) {
         return restart(behavior, failpoints, "slow-restart");
     }

@@ -7,8 +7,9 @@ import java.util.SequencedSet;
 import java.util.Set;
 
 /**
- * The streams of one client. All streams share a dispatcher, which runs them first in, first out. So only some of a client's
- * streams get live events at a time, while those for the others collect in the hub. Confined to the {@link WatchHub}.
+ * The streams of one client. All streams share a dispatcher, which runs them first in, first out. So only some of a
+ * client's streams get live events at a time, while those for the others collect in the hub. Confined to the
+ * {@link WatchHub}.
  */
 final class ClientStreams {
     static final int MAX_BUSY = 128;

@@ -8,11 +8,12 @@ import io.actd.protocol.mvcc.Event;
 import java.util.List;
 
 /**
- * One watch response whose events stay in the store until they are sent. It has at least one event, and all have the revision of
- * its header. Its size is known in advance, because gRPC sends the length of a message first.
+ * One watch response whose events stay in the store until they are sent. It has at least one event, and all have the
+ * revision of its header. Its size is known in advance, because gRPC sends the length of a message first.
  *
- * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.read.ReadCompactedException} or {@link io.actd.persistence.backend.BackendClosedException}
- * if the store no longer has the events; the RPC must then fail.
+ * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.read.ReadCompactedException} or
+ * {@link io.actd.persistence.backend.BackendClosedException} if the store no longer has the events; the RPC must then
+ * fail.
  */
 public record DeferredWatchResponse(HistoryReader reader, WatchSpec spec, WatchResponse head, Extent extent)
         implements OutgoingResponse {

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Lets the deliveries of busy streams collect for a few milliseconds, because sending costs far more for each batch than for each event. It
- * does so only after a revision has reached many streams, and only while that yields batches: a writer may be waiting for its watchers.
- * Confined to the {@link WatchHub}.
+ * Lets the deliveries of busy streams collect for a few milliseconds, because sending costs far more for each batch
+ * than for each event. It does so only after a revision has reached many streams, and only while that yields batches: a
+ * writer may be waiting for its watchers. Confined to the {@link WatchHub}.
  */
 final class DeliveryBatcher {
     static final int MIN_STREAMS = 8;

@@ -37,8 +37,8 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
      */
     record Selected(List<Event> events, long bytes, long nextRevision, boolean nextIsLarge) {
         /**
-         * Returns the store revision if these events complete the history up to it, and otherwise the revision of the last
-         * event. Some clients resume from the header, so it must not be ahead of the events (spec W-16).
+         * Returns the store revision if these events complete the history up to it, and otherwise the revision of the
+         * last event. Some clients resume from the header, so it must not be ahead of the events (spec W-16).
          */
         long headerRevision(long storeRevision) {
             return nextRevision > storeRevision || events.isEmpty()
@@ -92,8 +92,9 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
             }
             if (inRange.isEmpty()) continue;
             long more = spec.heapBytes(inRange, revision, store);
-            if (i >= maxRevisions || bytes + more > capacity)
+            if (i >= maxRevisions || bytes + more > capacity) {
                 return new Selected(events, bytes, revision, more > maxBytes);
+            }
             events.addAll(spec.select(inRange, revision, store));
             bytes += more;
         }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyRangeMap<V> {
     /*
-     * Single keys are in a hash map. Real ranges are in a treap ordered by (start, end); each node knows the highest end
-     * below it, so a search leaves out every subtree that ends before the key. Priorities are a hash of a counter:
+     * Single keys are in a hash map. Real ranges are in a treap ordered by (start, end); each node knows the highest
+     * end below it, so a search leaves out every subtree that ends before the key. Priorities are a hash of a counter:
      * the shape depends only on the sequence of calls, so it is deterministic.
      */
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();

@@ -10,15 +10,18 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a revision that is too large to keep in memory, or that needs fragments, straight from the store. It serves one watch at a
- * time. That watch is unsynced meanwhile, and all other responses of the stream wait. Confined to its stream.
+ * Sends a revision that is too large to keep in memory, or that needs fragments, straight from the store. It serves one
+ * watch at a time. That watch is unsynced meanwhile, and all other responses of the stream wait. Confined to its
+ * stream.
  */
 final class LargeRevisionSender {
     private static final class Transfer {
         final Watcher watch;
         final RevisionFragmenter revision;
         boolean measuring;
-        /** Whether a response was sent. From then on the revision has to be completed, even if the watch is canceled. */
+        /**
+         * Whether a response was sent. From then on the revision has to be completed, even if the watch is canceled.
+         */
         boolean started;
 
         Transfer(Watcher watch, RevisionFragmenter revision) {
@@ -34,13 +37,17 @@ final class LargeRevisionSender {
         this.stream = stream;
     }
 
-    /** Ends a transfer that is complete, starts one for the next watch, and measures its next response once the sink is idle. */
+    /**
+     * Ends a transfer that is complete, starts one for the next watch, and measures its next response once the sink is
+     * idle.
+     */
     void advance() {
         if (transfer != null && !transfer.measuring && !stream.outgoing().isBusy() && transfer.revision.isDone()) {
             var watch = transfer.watch;
             endTransfer();
-            if (watch.state != Watcher.State.CANCELED)
+            if (watch.state != Watcher.State.CANCELED) {
                 stream.watchers().advance(watch, watch.next + 1, stream.source().revision());
+            }
             stream.outgoing().flush();
         }
         // Earlier events of the watch may still be in the queue.
@@ -94,8 +101,9 @@ final class LargeRevisionSender {
      */
     private boolean onUnreadable(Transfer active, Throwable failure) {
         var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (!(cause instanceof ReadCompactedException || cause instanceof BackendClosedException))
+        if (!(cause instanceof ReadCompactedException || cause instanceof BackendClosedException)) {
             throw new IllegalStateException("a revision could not be read", cause);
+        }
         if (active.started) return false;
         endTransfer();
         if (active.watch.state != Watcher.State.CANCELED) {

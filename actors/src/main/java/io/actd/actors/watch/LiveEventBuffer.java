@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live deliveries that one stream has received and not sent yet. Most are ready, and leave at once. Those for a watch that is
- * still reading history are held until it has caught up, within a limit for the whole stream.
+ * The live deliveries that one stream has received and not sent yet. Most are ready, and leave at once. Those for a
+ * watch that is still reading history are held until it has caught up, within a limit for the whole stream.
  */
 final class LiveEventBuffer {
     private final WatchSettings settings;
@@ -37,7 +37,9 @@ final class LiveEventBuffer {
     boolean hold(Watcher watch, Delivery delivery) {
         long size = delivery.events().heapBytes();
         if (heldCount >= settings.buffer().deliveries()
-                || heldBytes + size > settings.fairShare(settings.buffer().bytes())) return false;
+                || heldBytes + size > settings.fairShare(settings.buffer().bytes())) {
+            return false;
+        }
         watch.held.add(delivery);
         heldCount++;
         heldBytes += size;

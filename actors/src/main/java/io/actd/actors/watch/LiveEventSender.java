@@ -4,11 +4,14 @@ import io.actd.actors.watch.WatchStream.Loaded;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Turns the live deliveries of one stream into responses: it applies the filters of each watch, and adds previous key-values. If
- * those are not cached, it has them read on another thread, and sends nothing else until they arrive. Confined to its stream.
+ * Turns the live deliveries of one stream into responses: it applies the filters of each watch, and adds previous
+ * key-values. If those are not cached, it has them read on another thread, and sends nothing else until they arrive.
+ * Confined to its stream.
  */
 final class LiveEventSender {
-    /** A delivery is accounted for without previous key-values, so it retains them only if they are of a similar size. */
+    /**
+     * A delivery is accounted for without previous key-values, so it retains them only if they are of a similar size.
+     */
     private static final int MAX_SHARED_GROWTH = 3;
 
     private final StreamContext stream;
@@ -32,9 +35,11 @@ final class LiveEventSender {
             if (delivery == null) return;
             var watch = stream.watchers().withRegistration(delivery.number());
             if (watch == null) continue; // an unsynced watch will find these events in the history
-            if (watch.state != Watcher.State.HOLDING) send(watch, delivery.revision(), delivery.events());
-            else if (!stream.watchers().liveEvents.hold(watch, delivery))
+            if (watch.state != Watcher.State.HOLDING) {
+                send(watch, delivery.revision(), delivery.events());
+            } else if (!stream.watchers().liveEvents.hold(watch, delivery)) {
                 stream.watchers().fallBehind(watch, watch.next);
+            }
         }
     }
 
@@ -79,8 +84,9 @@ final class LiveEventSender {
 
     void onLoaded(Loaded loaded) {
         releaseMemory();
-        if (loaded.events() == null)
+        if (loaded.events() == null) {
             throw new IllegalStateException("previous key-values could not be read", loaded.failure());
+        }
         stream.outgoing().addEvents(loaded.watch(), loaded.revision(), new SharedEvents(loaded.events()));
     }
 

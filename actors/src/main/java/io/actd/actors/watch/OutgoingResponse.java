@@ -2,7 +2,9 @@ package io.actd.actors.watch;
 
 import io.actd.protocol.api.WatchResponse;
 
-/** A watch response on its way to a {@link WatchResponseSink}. Its events are either in memory or still in the store. */
+/**
+ * A watch response on its way to a {@link WatchResponseSink}. Its events are either in memory or still in the store.
+ */
 public sealed interface OutgoingResponse permits OutgoingResponse.InMemory, DeferredWatchResponse {
     /** Returns the response without its events. */
     WatchResponse head();

@@ -97,14 +97,17 @@ final class ProgressNotifier {
         for (var watch : stream.watchers().all()) {
             if (watch.progressDue
                     && watch.isCompleteAt(revision)
-                    && stream.outgoing().hasCapacity()) send(watch, revision);
+                    && stream.outgoing().hasCapacity()) {
+                send(watch, revision);
+            }
             watch.progressDue = false;
         }
     }
 
     /**
      * Selects the watches of spec W-38. Many programs expect an event in each response unless they have asked for
-     * progress. Such a watch is notified only if it could otherwise be canceled, which is a response without events too.
+     * progress. Such a watch is notified only if it could otherwise be canceled, which is a response without events
+     * too.
      */
     private void selectPending(long revision) {
         long compacted = stream.source().store().get().compactedRevision();
@@ -132,7 +135,9 @@ final class ProgressNotifier {
         if (draining
                 && onDrained != null
                 && pending.isEmpty()
-                && stream.outgoing().isFlushed()) onDrained.run();
+                && stream.outgoing().isFlushed()) {
+            onDrained.run();
+        }
     }
 
     private void send(Watcher watch, long revision) {

@@ -8,8 +8,8 @@ import io.actd.protocol.api.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the events that one watch gets of one revision into {@link DeferredWatchResponse}s: a single one, or several if the watch has
- * {@code fragment} (spec W-15, W-18). It keeps sizes only. One thread at a time.
+ * Divides the events that one watch gets of one revision into {@link DeferredWatchResponse}s: a single one, or several
+ * if the watch has {@code fragment} (spec W-15, W-18). It keeps sizes only. One thread at a time.
  */
 final class RevisionFragmenter implements AutoCloseable {
     private final HistoryReader reader;

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one watch response. All watches of a key range get the same instance for a live revision, so its events are measured
- * and encoded once, however many streams send them. Thread-safe.
+ * The events of one watch response. All watches of a key range get the same instance for a live revision, so its events
+ * are measured and encoded once, however many streams send them. Thread-safe.
  */
 public final class SharedEvents {
     static final SharedEvents NONE = new SharedEvents(List.of());
@@ -39,8 +39,9 @@ public final class SharedEvents {
     SharedEvents(List<Event> events) {
         this.events = events;
         long bytes = 0;
-        for (var event : events)
+        for (var event : events) {
             bytes += CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
+        }
         this.sizeBytes = bytes;
     }
 
@@ -58,7 +59,9 @@ public final class SharedEvents {
         return sizeBytes + (long) events.size() * RevisionEvents.EVENT_OVERHEAD_BYTES;
     }
 
-    /** Returns the encoding, which the caller must not change. It is reused if the previous caller had the same encoder. */
+    /**
+     * Returns the encoding, which the caller must not change. It is reused if the previous caller had the same encoder.
+     */
     public synchronized byte[] encode(Encoder encoder) {
         var bytes = lastEncoding != null && encoder.equals(lastEncoder) ? lastEncoding.get() : null;
         if (bytes != null) return bytes;

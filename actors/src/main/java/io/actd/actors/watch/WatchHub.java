@@ -33,14 +33,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * that it lags.
  *
  * <p>Senders: the applier sends {@link Published} before it responds to the writer, so that a watch created after that
- * response does not get the write (spec W-5). It also sends {@link Restored} and {@link Compacted}. The API layer
- * sends {@link Open}. The streams, which are children of the hub, send the rest.
+ * response does not get the write (spec W-5). It also sends {@link Restored} and {@link Compacted}. The API layer sends
+ * {@link Open}. The streams, which are children of the hub, send the rest.
  *
  * <p>Bounds: the unacknowledged live messages of a stream are limited in number and in bytes. At the limit all its
  * watches become unsynced, and the stream is notified of the revision from which it must read history (spec W-32). The
- * same happens to all streams at a revision whose events are omitted. If routing would need too much memory, it happens first to the client that
- * uses the most. The
- * hub never waits for a slow stream.
+ * same happens to all streams at a revision whose events are omitted. If routing would need too much memory, it happens
+ * first to the client that uses the most. The hub never waits for a slow stream.
  *
  * <p>Failures: if the hub fails, it fails all streams with an error that clients retry, and restarts at the store's
  * revision. If a stream fails, its RPC fails with the same error.
@@ -184,9 +183,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
                     revision.revision());
             publishedRevision = revision.revision();
             if (synced.isEmpty()) continue;
-            if (revision.isOmitted() || !route(revision, reached, before + 1)) {
-                lagAll(subscribers.values(), before + 1);
-            }
+            if (revision.isOmitted() || !route(revision, reached, before + 1)) lagAll(subscribers.values(), before + 1);
         }
         deliverAll(reached, before + 1);
     }

@@ -36,8 +36,8 @@ public final class WatchMemory {
     }
 
     /**
-     * Returns how much a stream may hold in one place now. It shrinks as the budget fills up, but last for a client that holds
-     * little. The minimum of each stream lets another client exceed the budget.
+     * Returns how much a stream may hold in one place now. It shrinks as the budget fills up, but last for a client
+     * that holds little. The minimum of each stream lets another client exceed the budget.
      */
     long streamLimitBytes() {
         long used = usedBytes();

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers a stream's responses to its client. Called by one stream actor; no method may block or throw.
  *
- * <p>After {@link #send} the stream sends nothing more until it receives
- * {@link WatchStream.Delivered}.
+ * <p>After {@link #send} the stream sends nothing more until it receives {@link WatchStream.Delivered}.
  */
 public interface WatchResponseSink {
     /** Sends a non-empty batch of responses, in order. */

@@ -71,12 +71,17 @@ public record WatchSettings(
         return Math.min(bytes, Math.max(budget.streamLimitBytes(), MIN_BYTES));
     }
 
-    /** Like {@link #fairShare}, for the events of one response in memory. Only a {@link RevisionFragmenter} makes fragments. */
+    /**
+     * Like {@link #fairShare}, for the events of one response in memory. Only a {@link RevisionFragmenter} makes
+     * fragments.
+     */
     long responseShare(long bytes, boolean fragment) {
         return fairShare(fragment ? Math.min(bytes, response.fragmentBytes()) : bytes);
     }
 
-    /** Returns the heap limit for the lists that carry live events from the hub to all streams, which share the events. */
+    /**
+     * Returns the heap limit for the lists that carry live events from the hub to all streams, which share the events.
+     */
     long routingBytes() {
         return Math.max(live.bytes(), budget.limitBytes() / 2);
     }

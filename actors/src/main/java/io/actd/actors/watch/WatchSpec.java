@@ -80,7 +80,10 @@ record WatchSpec(
         return KeyRange.of(create.getKey().isEmpty() ? ZERO : create.getKey(), create.getRangeEnd());
     }
 
-    /** Applies the filters to events of one revision inside the range, and adds previous key-values if requested. May read the store. */
+    /**
+     * Applies the filters to events of one revision inside the range, and adds previous key-values if requested. May
+     * read the store.
+     */
     List<Event> select(List<Event> events, long revision, MvccStore store) {
         return select(events, selected -> store.reader().history(revision, true).withPrevious(selected));
     }

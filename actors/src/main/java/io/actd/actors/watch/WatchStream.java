@@ -33,19 +33,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Senders: the API layer sends {@link Request}, {@link Delivered}, {@link Drain} and {@link Closed}. The hub, which
  * is the parent, sends live events.
  *
- * <p>{@link Watchers} has the state of each watch. A synced watch gets its events from the {@link LiveEventSender}. An unsynced one
- * gets them in pages of history, which are read for all watches that lag by about the same amount. A revision that is too large for
- * either goes through the {@link LargeRevisionSender}. All responses leave through the {@link ResponseQueue}.
+ * <p>{@link Watchers} has the state of each watch. A synced watch gets its events from the {@link LiveEventSender}. An
+ * unsynced one gets them in pages of history, which are read for all watches that lag by about the same amount. A
+ * revision that is too large for either goes through the {@link LargeRevisionSender}. All responses leave through the
+ * {@link ResponseQueue}.
  *
- * <p>Bounds: while the queue is full, no request is handled and no history is read. A watch with a live event to send then becomes
- * unsynced: it leaves the hub, and reads the history later (spec W-32). The senders of requests and of live events limit how many of
- * their messages are unacknowledged.
+ * <p>Bounds: while the queue is full, no request is handled and no history is read. A watch with a live event to send
+ * then becomes unsynced: it leaves the hub, and reads the history later (spec W-32). The senders of requests and of
+ * live events limit how many of their messages are unacknowledged.
  *
- * <p>The actor never reads the disk. While previous key-values of a live event are read for it, it stashes the messages that
- * could overtake that event.
+ * <p>The actor never reads the disk. While previous key-values of a live event are read for it, it stashes the messages
+ * that could overtake that event.
  *
- * <p>Failures: the stream stops and the hub fails its RPC. If the store is damaged or loses a partly sent revision, the stream fails
- * the RPC itself.
+ * <p>Failures: the stream stops and the hub fails its RPC. If the store is damaged or loses a partly sent revision, the
+ * stream fails the RPC itself.
  */
 public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Command> {
     /** Messages to a stream. */
@@ -126,7 +127,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private final Deque<Command> stash = new ArrayDeque<>(0);
     private final Deque<Request> requests = new ArrayDeque<>();
 
-    /** The request that waits for the hub. Later ones queue behind it, so that responses keep their order (spec W-2). */
+    /**
+     * The request that waits for the hub. Later ones queue behind it, so that responses keep their order (spec W-2).
+     */
     private @Nullable Request current;
 
     /** The hub's message whose deliveries are being sent. */
@@ -343,9 +346,11 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         for (int i = 0; i < readers.size(); i++) {
             var watch = readers.get(i);
             if (!watchers.unsynced.contains(watch)) continue; // canceled during the read
-            if (!page.selected().isEmpty())
+            if (!page.selected().isEmpty()) {
                 onHistory(watch, page.storeRevision(), page.selected().get(i));
-            else if (watch.next < compacted) onCompacted(watch, compacted);
+            } else if (watch.next < compacted) {
+                onCompacted(watch, compacted);
+            }
         }
     }
 

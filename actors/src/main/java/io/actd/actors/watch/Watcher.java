@@ -52,7 +52,10 @@ final class Watcher {
         this.next = spec.startRevision();
     }
 
-    /** Returns the revision for the header of a cancellation, which must not be ahead of the events that were sent (spec W-16). */
+    /**
+     * Returns the revision for the header of a cancellation, which must not be ahead of the events that were sent (spec
+     * W-16).
+     */
     long cancelRevision(long storeRevision) {
         return state == State.LIVE ? storeRevision : Math.min(storeRevision, next - 1);
     }

@@ -128,8 +128,7 @@ final class WatcherGroup {
     }
 
     /**
-     * Adds one delivery for each watch that the revision touches. Their subscribers are added to
-     * {@code reached}.
+     * Adds one delivery for each watch that the revision touches. Their subscribers are added to {@code reached}.
      *
      * @return false, with no delivery added, if all deliveries together would use more than {@code maxBytes} of heap
      */

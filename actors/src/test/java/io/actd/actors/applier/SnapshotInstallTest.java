@@ -390,7 +390,8 @@ class SnapshotInstallTest {
         write(10);
         var loaded = received();
         state.close();
-        for (var name : List.of("db", installed.name(), loaded.name()))
+        for (var name : List.of("db", installed.name(), loaded.name())) {
             stores.open(name).backend().close();
+        }
     }
 }

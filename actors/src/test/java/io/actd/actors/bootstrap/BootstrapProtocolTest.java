@@ -54,8 +54,13 @@ class BootstrapProtocolTest {
     @Test
     void allThree_bootstrapTheSameIncarnation() {
         var members = List.of(member(1, 11), member(2, 12), member(3, 13));
-        for (int i = 0; i < 3; i++)
-            for (var asking : members) for (var other : members) if (asking != other) ask(asking, other);
+        for (int i = 0; i < 3; i++) {
+            for (var asking : members) {
+                for (var other : members) {
+                    if (asking != other) ask(asking, other);
+                }
+            }
+        }
         for (var member : members) {
             assertTrue(member.isBootstrapped());
             assertEquals(Map.of(1L, 11L, 2L, 12L, 3L, 13L), member.response().getProposalMap());
@@ -108,16 +113,20 @@ class BootstrapProtocolTest {
                 hosts[i] = member(i + 1, disks[i]);
             } else if (what < 30 && i != j && !written.containsKey(i)) {
                 // A member that finds its disk among those of a running cluster takes over that incarnation.
-                if (!written.containsKey(j))
+                if (!written.containsKey(j)) {
                     inFlight.add(new InFlightResponse(hosts[i], hosts[i].round(), hosts[j].response()));
-                else if (written.get(j).get(i + 1L) == disks[i]) written.put(i, written.get(j));
+                } else if (written.get(j).get(i + 1L) == disks[i]) {
+                    written.put(i, written.get(j));
+                }
             } else if (!inFlight.isEmpty()) {
                 var delivery = inFlight.remove(random.nextInt(inFlight.size()));
                 delivery.asking.onResponse(delivery.round, delivery.response);
             }
-            for (int k = 0; k < 3; k++)
-                if (hosts[k].isBootstrapped() && random.nextInt(3) == 0)
+            for (int k = 0; k < 3; k++) {
+                if (hosts[k].isBootstrapped() && random.nextInt(3) == 0) {
                     written.put(k, hosts[k].response().getProposalMap());
+                }
+            }
             assertTrue(Set.copyOf(written.values()).size() <= 1, written::toString);
         }
         return written.isEmpty() ? 0 : 1;

@@ -130,8 +130,9 @@ class IncarnationModelTest {
                 case 1 -> a.hung = true;
                 case 2 -> replaceDisk(a, null);
                 case 3 -> {
-                    if (random.nextInt(4) == 0)
+                    if (random.nextInt(4) == 0) {
                         replaceDisk(a, new Cluster(Incarnation.forced(nowSeconds, nowSeconds * 1000), hosts.size()));
+                    }
                 }
                 case 4, 5, 6, 7 -> start(a);
                 case 8, 9 -> a.hung = false;
@@ -222,8 +223,10 @@ class IncarnationModelTest {
             var offered = peer.cluster;
             empty.peers.onResponse(peer.url, offered == null ? 0 : offered.incarnation.id());
             if (offered == null || offered.size == 1) return;
-            if (without != Rule.PEER_INCARNATIONS && !empty.peers.mayJoin(offered.incarnation.id(), hasLeader(offered)))
+            if (without != Rule.PEER_INCARNATIONS
+                    && !empty.peers.mayJoin(offered.incarnation.id(), hasLeader(offered))) {
                 return;
+            }
             if (hosts.stream().anyMatch(other -> wasOverlooked(other, empty, offered))) {
                 violations.add(Violation.JOINED_DESPITE_ANOTHER_INCARNATION);
             }

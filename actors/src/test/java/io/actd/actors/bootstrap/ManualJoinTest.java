@@ -138,8 +138,10 @@ class ManualJoinTest {
     void membershipDiffersFromFlags_isRejectedWithEtcdsText() {
         assertEquals(
                 "error validating peerURLs {ClusterID:7 Members:["
-                        + "&{ID:1 RaftAttributes:{PeerURLs:[http://a] IsLearner:false} Attributes:{Name: ClientURLs:[]}} "
-                        + "&{ID:3 RaftAttributes:{PeerURLs:[http://c] IsLearner:false} Attributes:{Name: ClientURLs:[]}}"
+                        + "&{ID:1 RaftAttributes:{PeerURLs:[http://a]"
+                        + " IsLearner:false} Attributes:{Name: ClientURLs:[]}} "
+                        + "&{ID:3 RaftAttributes:{PeerURLs:[http://c]"
+                        + " IsLearner:false} Attributes:{Name: ClientURLs:[]}}"
                         + "] RemovedMemberIDs:[]}: member count is unequal",
                 rejection(List.of(member(1, "a"), member(3, "c"))));
         assertTrue(rejection(List.of(member(1, "a"), member(2, "b"), member(3, "d")))

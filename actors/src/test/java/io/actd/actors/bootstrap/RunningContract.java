@@ -27,7 +27,10 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The tests of {@link Running} that hold in every {@link MembershipMode}. The voters 1, 2 and 3 have their WALs, and their recorded addresses are a, b and c. */
+/**
+ * The tests of {@link Running} that hold in every {@link MembershipMode}. The voters 1, 2 and 3 have their WALs, and
+ * their recorded addresses are a, b and c.
+ */
 public abstract class RunningContract {
     protected static final Incarnation INCARNATION = new Incarnation(9, 1_000, Map.of(1L, 11L, 2L, 12L, 3L, 13L));
 
@@ -56,7 +59,7 @@ public abstract class RunningContract {
     /** Makes member 1 the leader of the members 1 to {@code all.length}, which hear from each other. */
     protected void elect(Process... all) {
         var ids = LongStream.rangeClosed(1, all.length).boxed().collect(Collectors.toSet());
-        for (int i = 0; i < all.length; i++)
+        for (int i = 0; i < all.length; i++) {
             all[i].member = new LocalMember(
                     cluster(INCARNATION),
                     Set.of(1L, 2L, 3L),
@@ -65,6 +68,7 @@ public abstract class RunningContract {
                     true,
                     false,
                     false);
+        }
         fixture.runSeconds(3);
     }
 
@@ -124,8 +128,9 @@ public abstract class RunningContract {
     @Test
     void thousandsOfUrlsAreNamed_aLimitedNumberIsDialed() {
         var one = start(1, "a", "a");
-        for (int i = 0; i < 1_000; i++)
+        for (int i = 0; i < 1_000; i++) {
             one.step(new StartProtocol.Contacted(urls("x" + i, "y" + i, "z".repeat(1_000))));
+        }
         assertEquals(256, one.requests().size());
     }
 }

@@ -27,7 +27,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs instances of the {@link StartProtocol} against each other and against fixed responses. The address of {@code a} is {@code http://a}. */
+/**
+ * Runs instances of the {@link StartProtocol} against each other and against fixed responses. The address of {@code a}
+ * is {@code http://a}.
+ */
 public final class StartFixture {
     public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
@@ -136,12 +139,13 @@ public final class StartFixture {
         if (receiver != null) {
             receiver.step(new StartProtocol.Requested(query.request()));
             var response = receiver.protocol.response(query.request()).toBuilder();
-            if (receiver.member != null)
+            if (receiver.member != null) {
                 response.mergeFrom(receiver.member
                         .cluster()
                         .toResponse()
                         .setHasLeader(receiver.member.leader() != 0)
                         .build());
+            }
             sender.step(new StartProtocol.Responded(query, response.build()));
         } else if (fixed != null) {
             sender.step(new StartProtocol.Responded(query, fixed.build()));

@@ -96,10 +96,11 @@ class ClusterLeaseTest {
                 var responses = IntStream.range(0, 1000)
                         .mapToObj(i -> follower.keepAliveLater(7 + i % 2))
                         .toList();
-                for (int i = 0; i < responses.size(); i++)
+                for (int i = 0; i < responses.size(); i++) {
                     assertEquals(
                             i % 2 == 0 ? 600 : 0,
                             ok(LeaseKeepAliveResponse.class, responses.get(i)).getTTL());
+                }
                 return sendersOfBatches.size() >= 2;
             });
         }
@@ -114,8 +115,9 @@ class ClusterLeaseTest {
             cluster.network.drop(message -> batchOf(message).getRequestsCount() > 0
                     && batchOf(message).getRequestsList().stream()
                             .allMatch(PeerProto.LeaderRequest::hasLeaseTimeToLive));
-            for (int i = 0; i < 15_000; i++)
+            for (int i = 0; i < 15_000; i++) {
                 follower.api().forward(LeaseTimeToLiveRequest.newBuilder().setID(8), outcome -> {});
+            }
             assertEquals(600, follower.keepAlive(7).getTTL());
         }
     }
@@ -196,9 +198,10 @@ class ClusterLeaseTest {
                 ok(follower.propose(request ->
                         request.setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("without a TTL")))));
                 TestMember.awaitResult(paused);
-                for (long lease : List.of(REVOKED, GRANTED_AGAIN))
+                for (long lease : List.of(REVOKED, GRANTED_AGAIN)) {
                     ok(follower.propose(request -> request.setLeaseRevoke(
                             LeaseRevokeRequest.newBuilder().setID(lease))));
+                }
                 ok(follower.grant(GRANTED_AGAIN, 30));
                 ok(follower.propose(request ->
                         request.setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))));

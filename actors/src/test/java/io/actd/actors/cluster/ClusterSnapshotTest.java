@@ -100,7 +100,9 @@ class ClusterSnapshotTest {
         cluster.network.drop(message -> {
             if (message instanceof PeerMessage.Protobuf ack
                     && ack.envelope().hasSnapshotAck()
-                    && ack.envelope().getSnapshotAck().getNextSeq() == HALF) arrived.set(true);
+                    && ack.envelope().getSnapshotAck().getNextSeq() == HALF) {
+                arrived.set(true);
+            }
             return message instanceof SnapshotChunk chunk && chunk.seq() >= HALF;
         });
         TestCluster.await("half of the snapshot", arrived::get);
@@ -205,7 +207,9 @@ class ClusterSnapshotTest {
                         && !crashed.get()
                         && message instanceof PeerMessage.Protobuf ack
                         && ack.envelope().hasSnapshotAck()
-                        && ack.envelope().getSnapshotAck().getComplete()) arm.run();
+                        && ack.envelope().getSnapshotAck().getComplete()) {
+                    arm.run();
+                }
                 return false;
             });
             TestCluster.await("died at " + failpoint, crashed::get);

@@ -194,8 +194,9 @@ class ClusterTest {
                 }
             }
             var responses = new ArrayList<CompletableFuture<Outcome>>();
-            for (int i = 0; i < 3000; i++)
+            for (int i = 0; i < 3000; i++) {
                 responses.add(cluster.member(1 + i % 3).put("many" + i % 50, "v" + i));
+            }
             for (var response : responses) ok(response);
         }
     }

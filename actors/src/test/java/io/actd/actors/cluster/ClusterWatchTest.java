@@ -48,8 +48,9 @@ class ClusterWatchTest {
         public void send(List<OutgoingResponse> responses) {
             for (var response : Lists.transform(responses, OutgoingResponse::readAll)) {
                 if (response.getCreated()) created.complete(response);
-                for (var event : response.getEventsList())
+                for (var event : response.getEventsList()) {
                     values.add(event.getKv().getValue().toStringUtf8());
+                }
             }
             stream.thenAccept(opened -> opened.tell(new WatchStream.Delivered()));
         }

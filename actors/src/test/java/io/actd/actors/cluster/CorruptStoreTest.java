@@ -365,8 +365,9 @@ class CorruptStoreTest {
     void allMembersFindADamagedTable_noneGivesUpItsStore() {
         try (var cluster = TestCluster.ofThree(dir)) {
             cluster.network.drop(message -> MessageCodec.encode(message).hasAlive());
-            for (var member : cluster.all())
+            for (var member : cluster.all()) {
                 member.api().state().store().damage().reportTableDamage("a test says so");
+            }
             var responses = new AtomicInteger();
             cluster.network.drop(message -> MessageCodec.encode(message).hasAlive() && responses.incrementAndGet() < 0);
             TestCluster.await("they have reported repeatedly", () -> responses.get() > 36);

@@ -159,8 +159,9 @@ class DiskShortageTest {
         full.volume.freeMib = 270;
         var rejections = new ConcurrentHashMap<Long, Integer>();
         cluster.network.drop(message -> {
-            if (message instanceof PeerMessage.Protobuf ack && ack.envelope().hasSnapshotAck())
+            if (message instanceof PeerMessage.Protobuf ack && ack.envelope().hasSnapshotAck()) {
                 rejections.merge(ack.envelope().getSnapshotAck().getTransferId(), 1, Integer::sum);
+            }
             return false;
         });
         awaitShortage(full, "its disk has no room for a snapshot, and it needs 12 MB more");

@@ -41,7 +41,9 @@ class LargeValuesTest {
             });
             var large = "v".repeat(1 << 20);
             var responses = new ArrayList<CompletableFuture<Outcome>>();
-            for (int i = 0; i < 20; i++) for (var member : cluster.all()) responses.add(member.put("k" + i, large));
+            for (int i = 0; i < 20; i++) {
+                for (var member : cluster.all()) responses.add(member.put("k" + i, large));
+            }
             TestCluster.await("rejected", () -> reported.get() > 0);
             cluster.network.heal();
             var outcomes = responses.stream().map(TestMember::awaitResult).toList();

@@ -18,8 +18,9 @@ final class RecordedMetrics implements MemberMetrics, PeerMetrics {
     /**
      * Returns how often an event was reported.
      *
-     * @param what the name of a {@link MemberEvent}; an applied command, such as {@code Put} or {@code Put failed}; {@code proposal failed}; {@code send
-     *     failed}; {@code receive failed}; {@code promoted}; or the reason why a learner was not promoted
+     * @param what the name of a {@link MemberEvent}; an applied command, such as {@code Put} or {@code Put failed};
+     *     {@code proposal failed}; {@code send failed}; {@code receive failed}; {@code promoted}; or the reason why a
+     *     learner was not promoted
      */
     int count(String what) {
         return counts.getOrDefault(what, 0);

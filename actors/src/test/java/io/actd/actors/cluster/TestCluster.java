@@ -104,7 +104,10 @@ public final class TestCluster implements AutoCloseable {
         return started(cluster);
     }
 
-    /** Bootstraps three members, and pauses their {@link #clock}. So no lease expires, no request times out and no election starts. */
+    /**
+     * Bootstraps three members, and pauses their {@link #clock}. So no lease expires, no request times out and no
+     * election starts.
+     */
     static TestCluster withPausedClock(Path dir) {
         var cluster = ofThree(dir);
         cluster.awaitAll("the cluster version", m -> m.api().state().members().allows(Feature.EXTENSIONS));

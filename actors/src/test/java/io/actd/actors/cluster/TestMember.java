@@ -139,8 +139,9 @@ public final class TestMember {
 
     void start() {
         reports = new MemberReports();
-        if (network == null)
+        if (network == null) {
             sockets = new TcpNetwork(metrics, environment(), new NoTls(), PekkoCluster.NONE, urls -> {});
+        }
         var peers = Objects.requireNonNullElse(network, sockets);
         var parts = new MemberDependencies(
                 environment(),

@@ -121,8 +121,9 @@ class FitnessPolicyTest {
         var situation = role + " " + own + " beside " + theirs;
         if (theirs.isFault() || role != Role.LEADER) assertNull(verdict.handover(), situation);
         if (role == Role.REPLICA) assertEquals(Verdict.Alarm.KEEP, verdict.alarm(), situation);
-        if (theirs == Problem.CORRUPT || theirs == Problem.DAMAGED_TABLE)
+        if (theirs == Problem.CORRUPT || theirs == Problem.DAMAGED_TABLE) {
             assertNotEquals(Verdict.Repair.REPLACE, verdict.repair(), situation);
+        }
         if (theirs.error() != null) assertFalse(verdict.fitness().has(Problem.STALLED), situation);
         // Slowness is never a reason to refuse a call.
         assertNull(
@@ -164,10 +165,11 @@ class FitnessPolicyTest {
 
     @Test
     void announcedProblem_reachesThePeer() {
-        for (var problem : Problem.values())
+        for (var problem : Problem.values()) {
             assertEquals(
                     Set.of(problem),
                     HealthReport.decode(report(problem.name()).encode().build()).problems());
+        }
         assertFalse(
                 HealthReport.decode(Health.newBuilder().setUnfit(true).build()).serves(), "a peer of release 0.4.0");
     }
@@ -176,8 +178,9 @@ class FitnessPolicyTest {
         for (int tick = 0; tick < Math.round(seconds * 10); tick++) decide(TICK_NANOS, role, own, peers);
         var words = new StringJoiner(" ").setEmptyValue("-");
         verdict.fitness().problems().forEach(problem -> words.add(problem.name()));
-        if (verdict.handover() != null)
+        if (verdict.handover() != null) {
             words.add(verdict.handover().reason() + ">" + verdict.handover().candidates());
+        }
         if (verdict.alarm() != Verdict.Alarm.KEEP) words.add(verdict.alarm().name());
         if (verdict.repair() != Verdict.Repair.WAIT) words.add(verdict.repair().name());
         return words.toString();

@@ -212,10 +212,11 @@ class LessorExpiryTest {
 
     @Test
     void manyLeasesOfOneClientExpire_laterLeaseOfAnotherIsRevokedNext() {
-        for (int id = 1; id <= 1001; id++)
+        for (int id = 1; id <= 1001; id++) {
             fixture.member.run(InternalRaftRequest.newBuilder()
                     .setClientHash(id <= 1000 ? 1 : 2)
                     .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(5)));
+        }
         fixture.settle();
         fixture.advanceSeconds(2);
         fixture.keepAlive(1001);

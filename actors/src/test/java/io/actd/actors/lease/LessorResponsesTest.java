@@ -242,10 +242,12 @@ class LessorResponsesTest {
                 .toList();
         fixture.keepAlive(1); // follows them in the mailbox
         assertEquals(1, tasks.size());
-        for (int i = 0; i < 2 && !calls.getLast().isDone(); i++)
+        for (int i = 0; i < 2 && !calls.getLast().isDone(); i++) {
             tasks.poll(60, TimeUnit.SECONDS).run();
-        for (var call : calls)
+        }
+        for (var call : calls) {
             assertEquals(1, LessorFixture.ok(LeaseLeasesResponse.class, call).getLeasesCount());
+        }
     }
 
     @Test

@@ -98,8 +98,9 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     public static Disk noDisk() {
         return (Disk) Proxy.newProxyInstance(
                 SingleMemberLog.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("readInParallel"))
+                    if (method.getName().equals("readInParallel")) {
                         return InvocationHandler.invokeDefault(proxy, method, arguments);
+                    }
                     throw new AssertionError("somebody used the disk: " + method);
                 });
     }

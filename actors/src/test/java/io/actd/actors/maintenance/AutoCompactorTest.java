@@ -69,8 +69,9 @@ class AutoCompactorTest {
             }
             var revisions = new ArrayList<Long>();
             for (var request : member.takeProposed()) {
-                if (request.hasCompaction())
+                if (request.hasCompaction()) {
                     revisions.add(request.getCompaction().getRevision());
+                }
             }
             return revisions;
         }

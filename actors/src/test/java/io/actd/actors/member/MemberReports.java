@@ -17,8 +17,9 @@ public final class MemberReports implements Consumer<Member.Report> {
     @Override
     public void accept(Member.Report report) {
         if (report instanceof Member.Opened member) opened.complete(member.api());
-        if (report instanceof Member.StatusChanged(var status) && status.phase() == Phase.SERVING)
+        if (report instanceof Member.StatusChanged(var status) && status.phase() == Phase.SERVING) {
             ready.complete(opened.join());
+        }
         if (!(report instanceof Member.Exited last)) return;
         if (last.cause() != null) ready.completeExceptionally(last.cause());
         exited.complete(last);

@@ -55,12 +55,16 @@ public final class InMemoryNetwork implements PeerNetwork {
 
     /** Partitions that member from all members connected so far. */
     public void isolate(long member) {
-        for (long other : listeners.keySet()) if (other != member) disconnectBothWays(member, other);
+        for (long other : listeners.keySet()) {
+            if (other != member) disconnectBothWays(member, other);
+        }
     }
 
     /** Disconnects every link between the two sides. */
     public void partition(Collection<Long> side, Collection<Long> other) {
-        for (long one : side) for (long two : other) disconnectBothWays(one, two);
+        for (long one : side) {
+            for (long two : other) disconnectBothWays(one, two);
+        }
     }
 
     /** Heals all links, and loses no more messages. */
@@ -117,8 +121,9 @@ public final class InMemoryNetwork implements PeerNetwork {
         @Override
         public void send(PeerMessage message) {
             long to = message.to();
-            if (!known.contains(to) || disconnect.contains(new Link(message.from(), to)) || dropped.test(message))
+            if (!known.contains(to) || disconnect.contains(new Link(message.from(), to)) || dropped.test(message)) {
                 return;
+            }
             if (unsent.test(message)) {
                 self.onUnsent(message);
                 return;

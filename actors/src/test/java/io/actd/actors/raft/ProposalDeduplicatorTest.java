@@ -45,8 +45,9 @@ class ProposalDeduplicatorTest {
 
     @Test
     void possiblyEvictedId_isAcceptedOnlyAsFirstAttempt() {
-        for (long id = 1; id <= ProposalDeduplicator.MAX_TRACKED_BATCHES + 10; id++)
+        for (long id = 1; id <= ProposalDeduplicator.MAX_TRACKED_BATCHES + 10; id++) {
             assertTrue(accepts(2, 5, id, !RESENT));
+        }
         assertFalse(accepts(2, 5, 3, RESENT));
         assertFalse(accepts(2, 5, 0, RESENT));
         assertTrue(accepts(2, 5, 0, !RESENT)); // from a process whose clock was set back

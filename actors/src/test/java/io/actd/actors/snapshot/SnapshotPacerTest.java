@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** The rate of a transfer follows the commit latency. A chunk has 24 MiB here, so the longest interval is one second. */
+/**
+ * The rate of a transfer follows the commit latency. A chunk has 24 MiB here, so the longest interval is one second.
+ */
 class SnapshotPacerTest {
     private static final long MILLI = 1_000_000;
 

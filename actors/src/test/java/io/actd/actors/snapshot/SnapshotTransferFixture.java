@@ -173,8 +173,9 @@ final class SnapshotTransferFixture implements AutoCloseable {
                                 senders.onAck(acknowledged.peer(), acknowledged.ack());
                             case Owner.StopAll stop -> senders.stopAll();
                             case Owner.FromSender from -> {
-                                if (senders.onFinished(from.finished()))
+                                if (senders.onFinished(from.finished())) {
                                     finished.ref().tell(from.finished());
+                                }
                             }
                         }
                         return Behaviors.same();
@@ -265,8 +266,9 @@ final class SnapshotTransferFixture implements AutoCloseable {
         injectFaults(message -> {
             if (message instanceof PeerMessage.Protobuf ack
                     && ack.envelope().hasSnapshotAck()
-                    && ack.envelope().getSnapshotAck().getNextSeq() == seq)
+                    && ack.envelope().getSnapshotAck().getNextSeq() == seq) {
                 stalled.ref().tell(ack);
+            }
             return message instanceof SnapshotChunk chunk && chunk.seq() >= seq ? List.of() : List.of(message);
         });
         begin();

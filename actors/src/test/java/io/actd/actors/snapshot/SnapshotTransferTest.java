@@ -48,8 +48,9 @@ class SnapshotTransferTest {
             fixture.injectFaults(message -> {
                 if (message instanceof SnapshotChunk chunk) sent.accumulateAndGet(chunk.seq(), Math::max);
                 if (message instanceof PeerMessage.Protobuf ack
-                        && ack.envelope().hasSnapshotAck())
+                        && ack.envelope().hasSnapshotAck()) {
                     wanted.accumulateAndGet(ack.envelope().getSnapshotAck().getNextSeq(), Math::max);
+                }
                 maxInFlight.accumulateAndGet(sent.get() + 1 - wanted.get(), Math::max);
                 return List.of(message);
             });

@@ -33,9 +33,7 @@ class WatchCreationTest {
 
     @Test
     void manyRequests_getResponsesInOrder() { // spec W-2
-        for (int i = 0; i < 300; i++) {
-            client.create(i % 3 == 0 ? watch("k").setStartRevision(-1) : watch("k" + i));
-        }
+        for (int i = 0; i < 300; i++) client.create(i % 3 == 0 ? watch("k").setStartRevision(-1) : watch("k" + i));
         long id = 0;
         for (int i = 0; i < 300; i++) {
             var response = client.next();

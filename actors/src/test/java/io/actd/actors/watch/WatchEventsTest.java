@@ -131,8 +131,9 @@ class WatchEventsTest {
         while (last < 2501) {
             var response = client.next();
             assertTrue(response.getEventsCount() <= 1000);
-            for (var event : response.getEventsList())
+            for (var event : response.getEventsList()) {
                 assertEquals(++last, event.getKv().getModRevision());
+            }
             assertEquals(
                     last < 2501 ? last : storeRevision, response.getHeader().getRevision());
         }
@@ -164,8 +165,9 @@ class WatchEventsTest {
             for (int i = 0; i < 5; i++) txn.put(bytes("k" + i), value, 0);
         });
         var fragments = new ArrayList<WatchResponse>();
-        do fragments.add(client.next());
-        while (fragments.getLast().getFragment());
+        do {
+            fragments.add(client.next());
+        } while (fragments.getLast().getFragment());
         assertEquals(3, fragments.size());
         var keys = new ArrayList<String>();
         for (var fragment : fragments) {

@@ -94,8 +94,9 @@ class WatchFairnessTest {
     private WatchClient openBehindBusyStreams() {
         start(4L << 30);
         fixture.put("k", LARGE);
-        for (int i = 0; i < ClientStreams.MAX_BUSY; i++)
+        for (int i = 0; i < ClientStreams.MAX_BUSY; i++) {
             open("aggressor", watch("k").setPrevKv(true));
+        }
         fixture.put("k", "");
         return open("aggressor", watch("v"));
     }

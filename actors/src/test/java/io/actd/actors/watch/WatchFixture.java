@@ -99,8 +99,9 @@ final class WatchFixture implements AutoCloseable {
     private static Disk noDisk() {
         return (Disk) Proxy.newProxyInstance(
                 WatchFixture.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("readInParallel"))
+                    if (method.getName().equals("readInParallel")) {
                         return InvocationHandler.invokeDefault(proxy, method, arguments);
+                    }
                     throw new AssertionError("the store used the disk: " + method);
                 });
     }

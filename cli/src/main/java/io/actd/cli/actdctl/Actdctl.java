@@ -49,7 +49,10 @@ import picocli.CommandLine.Option;
 public final class Actdctl extends CommandGroup {
     private static final String VARIABLE_PREFIX = "ETCDCTL_";
 
-    /** Only the commands that the arguments name are registered, because reflecting over all of them would slow down startup. */
+    /**
+     * Only the commands that the arguments name are registered, because reflecting over all of them would slow down
+     * startup.
+     */
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     /** Commands that need every other command to be registered. */

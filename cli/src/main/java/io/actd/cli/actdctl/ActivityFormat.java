@@ -31,7 +31,9 @@ final class ActivityFormat {
                 .toList();
     }
 
-    /** Ranks clients by their share times their member's load, because the only client of an idle member has all of it. */
+    /**
+     * Ranks clients by their share times their member's load, because the only client of an idle member has all of it.
+     */
     static List<String> tables(List<Report> reports, int rows) {
         var lines = new ArrayList<String>();
         var clients = new ArrayList<Row>();
@@ -40,12 +42,14 @@ final class ActivityFormat {
             var activity = report.activity();
             var member = printable(report.member());
             if (!report.error().isEmpty()) lines.add(member + ": " + report.error());
-            for (var load : activity.getClientsList())
+            for (var load : activity.getClientsList()) {
                 clients.add(new Row(
                         load.getShare() * activity.getCost() / activity.getSeconds(),
                         row(member, load, activity.getSeconds())));
-            for (var request : activity.getSlowestList())
+            }
+            for (var request : activity.getSlowestList()) {
                 requests.add(new Row(request.getSeconds(), row(member, request)));
+            }
         }
         lines.add(CLIENT_ROW.formatted("MEMBER", "SHARE", "REQ/S", "REJECTED/S", "QUEUE", "IN/S", "OUT/S", "CLIENT"));
         lines.addAll(highest(clients, rows));

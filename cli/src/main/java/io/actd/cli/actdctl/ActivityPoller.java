@@ -13,7 +13,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Asks one member for its client activity in the background, so that a member that is down does not hold up the others. */
+/**
+ * Asks one member for its client activity in the background, so that a member that is down does not hold up the others.
+ */
 final class ActivityPoller implements AutoCloseable {
     /** @param error empty if the member has responded; otherwise the activity is empty */
     record Report(String member, ClientActivityResponse activity, String error) {}
@@ -35,9 +37,10 @@ final class ActivityPoller implements AutoCloseable {
 
     /** Sends a request, unless the outcome of the previous one is still to be reported. */
     void request() {
-        if (!pending)
+        if (!pending) {
             response = thread.submit(() ->
                     client.call(ExtensionGrpc.getClientActivityMethod(), ClientActivityRequest.getDefaultInstance()));
+        }
         pending = true;
     }
 

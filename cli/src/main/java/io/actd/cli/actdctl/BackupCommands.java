@@ -31,7 +31,8 @@ final class BackupCommands extends CommandGroup {
             description = {
                 "Saves a snapshot, then records every change until interrupted.",
                 "",
-                "LOCATION is a directory, or s3://BUCKET/PREFIX with the AWS SDK's usual credentials, region and endpoint.",
+                "LOCATION is a directory, or s3://BUCKET/PREFIX with the AWS"
+                        + " SDK's usual credentials, region and endpoint.",
                 "Of etcd, which does not serve its log, it saves only snapshots.",
                 "Resumes where it stopped when restarted. Requires the user root if authentication is enabled."
             },
@@ -63,8 +64,8 @@ final class BackupCommands extends CommandGroup {
 
         @Option(
                 names = "--keep-retrying",
-                description =
-                        "retries even if no member has responded yet, the credentials are rejected, or another cluster responds")
+                description = "retries even if no member has responded yet, the credentials"
+                        + " are rejected, or another cluster responds")
         boolean keepsRetrying;
 
         @Option(

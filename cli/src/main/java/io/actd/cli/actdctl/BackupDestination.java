@@ -23,7 +23,10 @@ interface BackupDestination extends Closeable {
     /** The age at which a change file is finished. */
     Duration maxFileAge();
 
-    /** Whether the recorder, which has locked the directory, must call {@link #takeOver} before it reads where the directory ends. */
+    /**
+     * Whether the recorder, which has locked the directory, must call {@link #takeOver} before it reads where the
+     * directory ends.
+     */
     default boolean needsTakeOver() throws IOException {
         return false;
     }

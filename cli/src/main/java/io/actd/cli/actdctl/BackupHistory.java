@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history in a continuous backup. It runs the queries of a member on a {@link BackupState}, of which it has at most one
- * at a time, and keeps their results in temporary files. Not thread-safe.
+ * The history in a continuous backup. It runs the queries of a member on a {@link BackupState}, of which it has at most
+ * one at a time, and keeps their results in temporary files. Not thread-safe.
  */
 final class BackupHistory implements History {
     private final Backup backup;
@@ -90,8 +90,8 @@ final class BackupHistory implements History {
     }
 
     /**
-     * A log can only be replayed forwards. To list the newest changes first, this replays the log from one snapshot to the
-     * next, and begins with the last snapshot. A small limit therefore needs only the end of a long backup.
+     * A log can only be replayed forwards. To list the newest changes first, this replays the log from one snapshot to
+     * the next, and begins with the last snapshot. A small limit therefore needs only the end of a long backup.
      */
     @Override
     public long changes(
@@ -111,8 +111,9 @@ final class BackupHistory implements History {
 
     private void requireUnbroken(RestorePoint start, RestorePoint end) {
         int order = start.series().name().compareTo(end.series().name());
-        if (order > 0 || (order == 0 && start.revision() > end.revision()))
+        if (order > 0 || (order == 0 && start.revision() > end.revision())) {
             throw CommandException.error("the period ends before it begins");
+        }
         if (order < 0 || (start.revision() < end.revision() && !start.series().hasChangesSince(start.snapshot()))) {
             throw CommandException.error("the backup lacks some changes of that period: \"backup list " + backup
                     + "\" shows the periods for which it has every change");

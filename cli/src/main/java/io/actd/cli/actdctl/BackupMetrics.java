@@ -22,7 +22,9 @@ final class BackupMetrics {
         this.ready = ready;
     }
 
-    /** The destination has the changes that arrived until this time, or the server's confirmation that there are none. */
+    /**
+     * The destination has the changes that arrived until this time, or the server's confirmation that there are none.
+     */
     synchronized void recordProgress(Instant time) {
         progressSeconds = Math.max(progressSeconds, time.getEpochSecond());
     }

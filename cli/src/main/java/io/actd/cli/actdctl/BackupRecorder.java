@@ -22,28 +22,36 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the cluster's log as it grows, and takes periodic snapshots. Each page of the log is synced to disk before the next one
- * is fetched. The recorder runs on one thread, and its {@link BackupSnapshotter} on another.
+ * Saves the cluster's log as it grows, and takes periodic snapshots. Each page of the log is synced to disk before the
+ * next one is fetched. The recorder runs on one thread, and its {@link BackupSnapshotter} on another.
  *
- * <p>If the server no longer has the next entry, or has another log because the cluster was restored, a new series starts with
- * a snapshot. etcd does not serve its log, so its backup consists of snapshots only.
+ * <p>If the server no longer has the next entry, or has another log because the cluster was restored, a new series
+ * starts with a snapshot. etcd does not serve its log, so its backup consists of snapshots only.
  */
 final class BackupRecorder {
     /**
-     * @param keepsRetrying whether to retry also before the first contact, if the credentials are rejected, and if the cluster is refused
-     * @param followsRestore whether to accept another cluster ID from a cluster that was restored after the backup's last file began
+     * @param keepsRetrying whether to retry also before the first contact, if the credentials are rejected, and if the
+     *     cluster is refused
+     * @param followsRestore whether to accept another cluster ID from a cluster that was restored after the backup's
+     *     last file began
      */
     record Options(boolean keepsRetrying, boolean followsRestore) {}
 
     private static final long MAX_FILE_BYTES = 32 << 20;
-    /** The pause after a page with entries. It lets entries accumulate, so that a busy member does not serve a call for each. */
+    /**
+     * The pause after a page with entries. It lets entries accumulate, so that a busy member does not serve a call for
+     * each.
+     */
     private static final long BUSY_POLL_MILLIS = 20;
 
     private static final long IDLE_POLL_MILLIS = 100;
     private static final long RETRY_DELAY_MILLIS = 500;
     /** The retry delay after a rejected login, each of which costs the member a password hash. */
     private static final long REJECTED_DELAY_MILLIS = 5000;
-    /** A member that is cut off also returns empty pages, so the recorder checks this often that its member has a quorum. */
+    /**
+     * A member that is cut off also returns empty pages, so the recorder checks this often that its member has a
+     * quorum.
+     */
     private static final long CONFIRM_NANOS = 2_000_000_000;
 
     /** A restore sets the Raft term to its time in epoch milliseconds. No cluster reaches this term by elections. */
@@ -97,7 +105,8 @@ final class BackupRecorder {
     }
 
     /**
-     * Records changes until stopped, and closes the destination. Once it has reached a server, it reconnects after server failures.
+     * Records changes until stopped, and closes the destination. Once it has reached a server, it reconnects after
+     * server failures.
      *
      * @throws IOException if the directory cannot be written; the changes saved so far remain valid
      */
@@ -234,9 +243,10 @@ final class BackupRecorder {
             prepareRetry(refused);
             return;
         }
-        if (logEnd == null && !hasConnected)
+        if (logEnd == null && !hasConnected) {
             log.accept(
                     "Warning: this server does not serve its log, so only snapshots are saved; see --snapshot-every");
+        }
         hasConnected = true;
         if (series == null) {
             series = backup.createSeries(Instant.ofEpochMilli(now()));
@@ -259,8 +269,9 @@ final class BackupRecorder {
             long pauseMillis = entries == null ? IDLE_POLL_MILLIS : savePage(entries, client, confirms);
             snapshots.poll(this::append);
             // A destination accepts the next snapshot once it has stored the last one.
-            if (snapshots.hasSnapshot() && destination.acceptsSnapshot())
+            if (snapshots.hasSnapshot() && destination.acceptsSnapshot()) {
                 metrics().setReady(true);
+            }
             pause(pauseMillis);
         }
     }
@@ -268,8 +279,8 @@ final class BackupRecorder {
     /**
      * Saves the next page of the log, and returns how many milliseconds to wait before the one after it.
      *
-     * @param confirmed whether the member has just been up to date; then even an empty page is saved, to show that the backup
-     *     covers this time
+     * @param confirmed whether the member has just been up to date; then even an empty page is saved, to show that the
+     *     backup covers this time
      */
     private long savePage(LogFetcher from, RpcClient client, boolean confirmed)
             throws IOException, HistoryGapException {
@@ -291,7 +302,10 @@ final class BackupRecorder {
         return page.getAppliedRevision() == 0 ? 0 : BUSY_POLL_MILLIS; // 0 means that more entries are waiting
     }
 
-    /** Refuses another cluster, because a restore would select its series, and the retention would delete the earlier ones. */
+    /**
+     * Refuses another cluster, because a restore would select its series, and the retention would delete the earlier
+     * ones.
+     */
     private void requireCluster(ResponseHeader header, @Nullable LogFetcher logEnd)
             throws IOException, HistoryGapException {
         long id = header.getClusterId();
@@ -314,8 +328,8 @@ final class BackupRecorder {
     }
 
     /**
-     * Whether a cluster with another ID may add a series to these, given the time of its restore.
-     * This refuses a new, empty cluster, and a copy of a cluster whose backup has gone on since the copy was made.
+     * Whether a cluster with another ID may add a series to these, given the time of its restore. This refuses a new,
+     * empty cluster, and a copy of a cluster whose backup has gone on since the copy was made.
      */
     private boolean mayContinue(List<BackupSeries> saved, ResponseHeader header) {
         var restored = Instant.ofEpochMilli(header.getRaftTerm());

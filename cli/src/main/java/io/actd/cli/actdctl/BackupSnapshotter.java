@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the snapshots of a {@link BackupRecorder}, one at a time. A background thread saves the snapshot and asks the server for
- * the hash of its revision. The recorder's thread then adds both to the series.
+ * Takes the snapshots of a {@link BackupRecorder}, one at a time. A background thread saves the snapshot and asks the
+ * server for the hash of its revision. The recorder's thread then adds both to the series.
  */
 final class BackupSnapshotter {
     private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(1);
@@ -38,7 +38,10 @@ final class BackupSnapshotter {
         void append(Message message) throws IOException;
     }
 
-    /** A snapshot that is complete, but still has its temporary name. The hash is null if the revision is already compacted. */
+    /**
+     * A snapshot that is complete, but still has its temporary name. The hash is null if the revision is already
+     * compacted.
+     */
     private record Download(
             BackupSeries series,
             Instant time,
@@ -58,9 +61,7 @@ final class BackupSnapshotter {
     private Instant snapshotDue = Instant.MAX;
     private @Nullable FutureTask<Download> running;
 
-    /**
-     * @param snapshotEvery zero to take only the first snapshot of each series
-     */
+    /** @param snapshotEvery zero to take only the first snapshot of each series */
     BackupSnapshotter(
             RpcClient.Settings settings, BackupDestination destination, Duration snapshotEvery, Consumer<String> log) {
         this.settings = settings;
@@ -99,9 +100,10 @@ final class BackupSnapshotter {
 
     /** Throws if the cluster's current revision is lower than that of the last snapshot. */
     void requireNotRestored(long revision) throws HistoryGapException {
-        if (revision < minRevision)
+        if (revision < minRevision) {
             throw new HistoryGapException("the store is at revision " + revision + " and was at " + minRevision
                     + " before: it was restored from a backup");
+        }
     }
 
     private Instant nextAfter(Instant snapshot) {

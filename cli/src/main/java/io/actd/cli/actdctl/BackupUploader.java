@@ -26,9 +26,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the files of a {@link Spool} to its bucket, and retries until that succeeds. Change files are uploaded in order, so the
- * bucket never has a gap. A snapshot is uploaded after the change files that were finished before it, on a second thread, so
- * that it does not delay later ones. The spool holds one snapshot at most.
+ * Moves the files of a {@link Spool} to its bucket, and retries until that succeeds. Change files are uploaded in
+ * order, so the bucket never has a gap. A snapshot is uploaded after the change files that were finished before it, on
+ * a second thread, so that it does not delay later ones. The spool holds one snapshot at most.
  */
 final class BackupUploader implements BackupDestination {
     private static final long MIN_RETRY_MILLIS = 250;
@@ -141,8 +141,9 @@ final class BackupUploader implements BackupDestination {
         throwIfFailed();
         boolean wasFull = full;
         full = pendingBytes.get() >= maxBytes;
-        if (full && !wasFull)
+        if (full && !wasFull) {
             log.accept("the spool is full (--spool-bytes); recording pauses until files are uploaded");
+        }
         return !full;
     }
 
@@ -212,10 +213,12 @@ final class BackupUploader implements BackupDestination {
                     return;
                 } catch (IOException e) {
                     var reason = CommandRunner.reason(e);
-                    if (isLastAttempt)
+                    if (isLastAttempt) {
                         throw CommandException.error(reason + "; the next run uploads the rest of " + directory());
-                    if (!Files.exists(file))
+                    }
+                    if (!Files.exists(file)) {
                         throw CommandException.error("the spool has lost " + file + "; delete " + directory());
+                    }
                     onFailedAttempt.run();
                     if (!reason.equals(lastReason)) log.accept(reason + "; retrying");
                     lastReason = reason;

@@ -32,8 +32,8 @@ final class ChangeFilter {
     }
 
     /**
-     * Merges two ascending sequences, and passes the earlier and the later state of each selected key to {@code action}.
-     * A state is null if the key is absent.
+     * Merges two ascending sequences, and passes the earlier and the later state of each selected key to
+     * {@code action}. A state is null if the key is absent.
      */
     void merge(
             Iterator<KeyValue> earlier,
@@ -45,8 +45,9 @@ final class ChangeFilter {
         while (old != null || now != null) {
             int order = old == null ? 1 : now == null ? -1 : compare(old, now);
             var key = Objects.requireNonNull(order <= 0 ? old : now).getKey();
-            if ((!deletesOnly || order < 0) && !prefixes.matches(key.toByteArray()))
+            if ((!deletesOnly || order < 0) && !prefixes.matches(key.toByteArray())) {
                 action.accept(order <= 0 ? old : null, order >= 0 ? now : null);
+            }
             if (order <= 0) old = next(earlier);
             if (order >= 0) now = next(later);
         }

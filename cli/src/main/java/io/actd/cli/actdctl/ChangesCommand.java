@@ -103,9 +103,11 @@ final class ChangesCommand extends ClientCommand {
         }
         var heading = event.getKv().getModRevision() + " " + time + " " + event.getType() + " "
                 + GoText.quote(shown.getKey());
-        if (keysOnly) println(heading);
-        else if (!kubernetes.printDiff(
-                heading, event.getPrevKv().getValue(), event.getKv().getValue()))
+        if (keysOnly) {
+            println(heading);
+        } else if (!kubernetes.printDiff(
+                heading, event.getPrevKv().getValue(), event.getKv().getValue())) {
             println(heading + " " + GoText.quote(shown.getValue()));
+        }
     }
 }

@@ -72,8 +72,9 @@ final class CheckOptions {
     @Nullable
     ObjectNode toJson() {
         var json = JsonNodeFactory.instance.objectNode();
-        if (Stream.of(http != null, tcp, grpc).filter(given -> given).count() > 1)
+        if (Stream.of(http != null, tcp, grpc).filter(given -> given).count() > 1) {
             throw badArguments("--http, --tcp and --grpc exclude each other");
+        }
         if (grpcService != null && !grpc) throw badArguments("--grpc-service needs --grpc");
         if (!headers.isEmpty() && http == null) throw badArguments("--header needs --http");
         boolean secure = tls || tlsSkipVerify || tlsServerName != null;
@@ -127,8 +128,10 @@ final class CheckOptions {
 
     private static void putDuration(ObjectNode json, String field, String text, String min, String max) {
         Duration duration = GoText.duration(field, text);
-        if (duration.compareTo(GoText.duration(field, min)) < 0 || duration.compareTo(GoText.duration(field, max)) > 0)
+        if (duration.compareTo(GoText.duration(field, min)) < 0
+                || duration.compareTo(GoText.duration(field, max)) > 0) {
             throw badArguments("--" + field + " must be from " + min + " to " + max);
+        }
         json.put(field, text);
     }
 

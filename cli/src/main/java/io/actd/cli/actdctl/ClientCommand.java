@@ -55,8 +55,9 @@ abstract class ClientCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        if (!FORMATS.contains(format()))
+        if (!FORMATS.contains(format())) {
             throw new CommandException(CommandException.BAD_VALUE, "unsupported output format");
+        }
         try {
             run();
             return exitStatus;
@@ -224,11 +225,13 @@ abstract class ClientCommand implements Callable<Integer> {
     /** A key range, derived from the positional arguments, {@code --prefix} and {@code --from-key}. */
     record Range(ByteString key, ByteString end) {
         static Range of(List<String> args, boolean prefix, boolean fromKey) {
-            if (prefix && fromKey)
+            if (prefix && fromKey) {
                 throw badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one");
-            if (args.size() > 1 && (prefix || fromKey))
+            }
+            if (args.size() > 1 && (prefix || fromKey)) {
                 throw badArguments(
                         "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+            }
             var key = bytes(args.getFirst());
             if (prefix) return ofPrefix(key);
             if (fromKey) return new Range(key.isEmpty() ? ZERO_BYTE : key, ZERO_BYTE);
@@ -240,7 +243,10 @@ abstract class ClientCommand implements Callable<Integer> {
             return new Range(keys.key(), keys.end());
         }
 
-        /** Returns disjoint, ascending ranges for the keys with any of these prefixes. Without a prefix, that is all keys. */
+        /**
+         * Returns disjoint, ascending ranges for the keys with any of these prefixes. Without a prefix, that is all
+         * keys.
+         */
         static List<Range> ofPrefixes(List<String> args) {
             if (args.isEmpty()) return List.of(ofPrefix(ByteString.EMPTY));
             var prefixes = new Prefixes(args.stream().map(RawArguments::bytes).toList());

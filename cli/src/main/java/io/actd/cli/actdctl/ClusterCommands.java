@@ -43,7 +43,8 @@ final class ClusterCommands extends CommandGroup {
             description = {
                 "Shows each member's role, zone, health and lag, and what was changed and why.",
                 "",
-                "This is the view of the first reachable endpoint, and needs no quorum. LAG counts log entries that are not yet applied."
+                "This is the view of the first reachable endpoint, and needs no quorum."
+                        + " LAG counts log entries that are not yet applied."
                         + " PEKKO is Pekko Cluster's view. The exit status is 1 without a quorum or a leader."
             })
     static final class Status extends ClientCommand {
@@ -90,14 +91,17 @@ final class ClusterCommands extends CommandGroup {
             var settings = MembershipSettings.newBuilder();
             if (voters != null) settings.setVoters(voters);
             if (leaderZone != null) settings.setLeaderZone(leaderZone);
-            if (voterGrace != null)
+            if (voterGrace != null) {
                 settings.setVoterGraceMillis(
                         GoText.duration("voter-grace-period", voterGrace).toMillis());
-            if (replicaGrace != null)
+            }
+            if (replicaGrace != null) {
                 settings.setReplicaGraceMillis(
                         GoText.duration("replica-grace-period", replicaGrace).toMillis());
-            if (settings.getAllFields().isEmpty())
+            }
+            if (settings.getAllFields().isEmpty()) {
                 throw badArguments("cluster set needs a setting, such as --voters 5");
+            }
             set(this, "set", settings);
         }
     }

@@ -56,8 +56,9 @@ record ClusterHistory(ClientCommand command) implements History {
             return page.setMore(true).build();
         } catch (RpcException e) {
             // Learners and etcd before 3.7 do not serve RangeStream.
-            if (e.code() != RpcException.UNIMPLEMENTED && !e.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER))
+            if (e.code() != RpcException.UNIMPLEMENTED && !e.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
                 throw e;
+            }
             return command.call(
                     KVGrpc.getRangeMethod(),
                     request.toBuilder().setLimit(KEYS_PER_RANGE).build());
@@ -119,8 +120,8 @@ record ClusterHistory(ClientCommand command) implements History {
     }
 
     /**
-     * If a call has failed because the cluster lacks that history, returns an error that says how to read a backup. The error
-     * for a compacted time says so itself.
+     * If a call has failed because the cluster lacks that history, returns an error that says how to read a backup. The
+     * error for a compacted time says so itself.
      */
     static RuntimeException withAdvice(RpcException failure) {
         boolean gone = Stream.of(EtcdError.COMPACTED, EtcdError.TIME_UNKNOWN)

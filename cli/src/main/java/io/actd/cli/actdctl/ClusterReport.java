@@ -58,13 +58,15 @@ final class ClusterReport {
 
     String text(Function<Table, String> layout) {
         var lines = new ArrayList<>(List.of(summary(), mode()));
-        if (status.getLeader() == 0 && reachable(voters) < quorum)
+        if (status.getLeader() == 0 && reachable(voters) < quorum) {
             lines.add(1, printable(new Survivors(status).describe()));
+        }
         for (var alarm : alarms()) lines.add("Alarm: " + alarm);
-        if (managed.getDrainedCount() > 0)
+        if (managed.getDrainedCount() > 0) {
             lines.add("Drained names: " + printable(String.join(", ", managed.getDrainedList())));
+        }
         var table = new Table("Name", "Role", "Zone", "Health", "Lag", "Version", "Pekko", "ID");
-        for (var each : members)
+        for (var each : members) {
             table.row(cells(
                     name(each),
                     role(each),
@@ -74,13 +76,15 @@ final class ClusterReport {
                     each.getVersion(),
                     each.getPekkoState(),
                     Long.toHexString(each.getMember().getID())));
+        }
         var history = new Table("Time", "Change", "Member", "Reason");
-        for (var event : changes)
+        for (var event : changes) {
             history.row(cells(
                     PointInTime.text(Instant.ofEpochMilli(event.getUnixMillis())),
                     word(event.getAction()).replace('_', ' '),
                     event.getName(),
                     event.getReason()));
+        }
         return String.join("\n", lines) + "\n\n" + layout.apply(table)
                 + (changes.isEmpty() ? "" : "\n" + layout.apply(history));
     }
@@ -130,9 +134,10 @@ final class ClusterReport {
 
     private String summary() {
         var count = reachable(voters) + " of " + voters.size() + " voters are reachable";
-        if (!isAvailable())
+        if (!isAvailable()) {
             return verdict() + ": " + count + " from "
                     + nameOf(status.getHeader().getMemberId()) + ", and a leader needs " + quorum + ".";
+        }
         var margin = failureTolerance() == 0 ? "none may fail." : failureTolerance() + " may still fail.";
         var text = verdict() + ": " + nameOf(status.getLeader()) + " leads, " + count + ", and " + margin;
         if (!status.hasManaged()) return text;

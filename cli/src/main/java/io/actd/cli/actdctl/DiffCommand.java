@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
             "  actdctl diff config/ --from 2d --to 1d --backup /backup",
             "",
             "POINT is " + PointInTime.FORMS + ".",
-            "Old values are marked with -, new values with +. In a text of several lines, only the changed lines are marked."
+            "Old values are marked with -, new values with +. In a text of"
+                    + " several lines, only the changed lines are marked."
         })
 final class DiffCommand extends ClientCommand {
     @Option(names = "--from", paramLabel = "POINT", description = "the revision or time of the old values")
@@ -68,7 +69,9 @@ final class DiffCommand extends ClientCommand {
         if (kubernetes.printDiff(
                 Objects.requireNonNull(old == null ? now : old).getKey(),
                 old == null ? ByteString.EMPTY : old.getValue(),
-                now == null ? ByteString.EMPTY : now.getValue())) return;
+                now == null ? ByteString.EMPTY : now.getValue())) {
+            return;
+        }
         if (old != null && now != null && printTextDiff(old, now)) return;
         if (old != null) printChange("- ", old);
         if (now != null) printChange("+ ", now);

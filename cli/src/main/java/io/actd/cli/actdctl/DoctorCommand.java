@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
         description = {
             "Shows what is wrong with the cluster, the evidence, and how to fix it. Needs actd.",
             "",
-            "It changes nothing and needs no quorum. One reachable endpoint reports on all members. The exit status is 1 if there is a finding."
+            "It changes nothing and needs no quorum. One reachable endpoint reports on"
+                    + " all members. The exit status is 1 if there is a finding."
         })
 final class DoctorCommand extends ClientCommand {
     @Option(names = "--events", description = "number of recent events to show (default 10)")
@@ -47,8 +48,9 @@ final class DoctorCommand extends ClientCommand {
         var settings = flags().settings();
         var calls = new LinkedHashMap<URI, Future<DiagnoseResponse>>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (var endpoint : settings.endpoints())
+            for (var endpoint : settings.endpoints()) {
                 calls.put(endpoint, threads.submit(() -> diagnose(settings.withEndpoint(endpoint))));
+            }
         }
         // A member that is cut off knows less than one of the majority.
         var best = calls.values().stream()
@@ -59,8 +61,9 @@ final class DoctorCommand extends ClientCommand {
         var response = best.orElse(DiagnoseResponse.getDefaultInstance());
         var findings = new ArrayList<>(response.getFindingsList());
         calls.forEach((endpoint, call) -> {
-            if (call.state() == Future.State.FAILED)
+            if (call.state() == Future.State.FAILED) {
                 findings.add(failed(endpoint, call.exceptionNow(), best.isEmpty()));
+            }
         });
         compareClusters(calls).ifPresent(findings::addFirst);
         var recent = response.getEventsList().stream().limit(events).toList();
@@ -141,11 +144,12 @@ final class DoctorCommand extends ClientCommand {
                         : findings.size() + (findings.size() == 1 ? " problem found." : " problems found."));
         if (recent.isEmpty()) return;
         var table = new Table("Time", "Event", "Cause");
-        for (var event : recent.reversed())
+        for (var event : recent.reversed()) {
             table.row(
                     PointInTime.text(Instant.ofEpochMilli(event.getUnixMillis())),
                     printable(event.getSummary()),
                     printable(event.getCause()));
+        }
         print("\n" + table.toPlainString());
     }
 

@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
         description = {
             "Moves a member's vote to a replica, and removes it for good.",
             "",
-            "Waits until the member has left, for up to 5m unless --command-timeout is set. The drain continues if this command ends earlier."
+            "Waits until the member has left, for up to 5m unless --command-timeout is"
+                    + " set. The drain continues if this command ends earlier."
                     + " No process can join under a drained name."
         },
         footer = {"", "Examples:", "  actdctl cluster drain m2", "  actdctl cluster drain --cancel m2"})
@@ -50,7 +51,10 @@ final class DrainCommand extends ClientCommand {
         printHeaderOnly(response, "Member " + name + (cancel ? " may stay or join again" : " has left the cluster"));
     }
 
-    /** Adds the members' URLs, because the only endpoint may be the member that leaves. Never falls back from TLS to plaintext. */
+    /**
+     * Adds the members' URLs, because the only endpoint may be the member that leaves. Never falls back from TLS to
+     * plaintext.
+     */
     private List<URI> endpoints(ClusterStatusResponse status) {
         var given = client().settings().endpoints();
         boolean tls = given.stream().anyMatch(url -> "https".equals(url.getScheme()));
@@ -75,25 +79,28 @@ final class DrainCommand extends ClientCommand {
     }
 
     private static void sleep(String name, long deadlineNanos) throws InterruptedException {
-        if (System.nanoTime() - deadlineNanos > 0)
+        if (System.nanoTime() - deadlineNanos > 0) {
             throw CommandException.error(
                     name + " has not left yet, and the drain continues: see \"actdctl cluster status\"");
+        }
         Thread.sleep(POLL_INTERVAL);
     }
 
     private boolean hasLeft(String name, ClusterStatusResponse status) {
         var managed = status.getManaged();
         if (!managed.getDrainedList().contains(name)) {
-            if (managed.getVersion() > drainedVersion)
+            if (managed.getVersion() > drainedVersion) {
                 throw CommandException.error("the drain of " + name + " was cancelled");
+            }
             return false;
         }
         drainedVersion = managed.getVersion();
         var member = members(status).filter(each -> each.getName().equals(name)).findAny();
         if (member.isEmpty()) return true;
-        if (managed.getSettings().getPaused())
+        if (managed.getSettings().getPaused()) {
             throw CommandException.error(
                     "managed membership is paused: " + name + " will leave after \"actdctl cluster resume\"");
+        }
         report(
                 member.get().getIsLearner()
                         ? "Waiting for the leader to remove " + name

@@ -105,18 +105,21 @@ final class GetCommand extends ClientCommand {
     }
 
     private RangeRequest.Builder requestWithoutRevision() {
-        if (args.isEmpty())
+        if (args.isEmpty()) {
             throw badArguments("get command needs one argument as key and an optional argument as range_end");
+        }
 
         var range = Range.of(args, prefix, fromKey);
-        if (keysOnly && countOnly)
+        if (keysOnly && countOnly) {
             throw badArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
+        }
 
         if (!consistency.equals("l") && !consistency.equals("s")) {
             throw new CommandException(CommandException.BAD_VALUE, "unknown consistency flag \"" + consistency + "\"");
         }
-        if (!at.isEmpty() && revision != 0)
+        if (!at.isEmpty() && revision != 0) {
             throw badArguments("`--at` and `--rev` cannot be set at the same time, choose one");
+        }
 
         return range.get()
                 .setLimit(limit)
@@ -151,10 +154,12 @@ final class GetCommand extends ClientCommand {
     void run() {
         var request =
                 backup.location == null ? request() : requestWithoutRevision().build();
-        if (countOnly && !format().equals("fields"))
+        if (countOnly && !format().equals("fields")) {
             throw badArguments("--count-only is only for `--write-out=fields`");
-        if (valueOnly && !format().equals("simple"))
+        }
+        if (valueOnly && !format().equals("simple")) {
             throw badArguments("print-value-only is only for `--write-out=simple`");
+        }
         requireFormat("simple", "json", "protobuf", "fields");
         try (var history = backup.open(this)) {
             if (history instanceof BackupHistory saved) print(readBackup(saved, request));

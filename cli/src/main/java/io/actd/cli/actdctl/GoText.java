@@ -49,10 +49,13 @@ final class GoText {
 
     private static void escape(StringBuilder text, int c) {
         int named = c == '\'' ? -1 : ESCAPED.indexOf(c);
-        if (named >= 0) text.append('\\').append(ESCAPE_NAMES.charAt(named));
-        else if (Character.isISOControl(c))
+        if (named >= 0) {
+            text.append('\\').append(ESCAPE_NAMES.charAt(named));
+        } else if (Character.isISOControl(c)) {
             text.append(String.format(Locale.ROOT, c < 0x80 ? "\\x%02x" : "\\u%04x", c));
-        else text.appendCodePoint(c);
+        } else {
+            text.appendCodePoint(c);
+        }
     }
 
     /** The bytes in the form of {@code --hex}: {@code \x66\x6f}. */

@@ -40,8 +40,9 @@ sealed interface History extends AutoCloseable permits ClusterHistory, BackupHis
             page.getChangesList().forEach(action);
             request.setLimit(request.getLimit() - page.getChangesCount());
             if (request.getLimit() <= 0 || page.getNextPageToken().isEmpty()) return page;
-            if (request.getToRevision() == 0)
+            if (request.getToRevision() == 0) {
                 request.setToRevision(page.getHeader().getRevision());
+            }
             request.setPageToken(page.getNextPageToken());
         }
     }

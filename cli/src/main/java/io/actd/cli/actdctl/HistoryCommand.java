@@ -97,12 +97,16 @@ final class HistoryCommand extends ClientCommand {
             var request = RangeRequest.newBuilder().setKey(key).build();
             saved.range(saved.find(null).startOfChanges(), request).getKvsList().forEach(kv -> print(kv, 0));
         }
-        if (!existed)
+        if (!existed) {
             printError("This series of the backup has no " + (deletesOnly ? "deletion" : "version") + " of "
                     + GoText.quote(key));
+        }
     }
 
-    /** Prints the changes up to a point. Returns the revision at which to continue without times, or 0 if nothing is older. */
+    /**
+     * Prints the changes up to a point. Returns the revision at which to continue without times, or 0 if nothing is
+     * older.
+     */
     private long printWithTimes(History history, ByteString key, @Nullable PointInTime to) {
         var request = ChangesRequest.newBuilder()
                 .setKey(key)

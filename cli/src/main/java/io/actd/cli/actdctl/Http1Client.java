@@ -35,8 +35,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes unary gRPC calls over HTTP/1.1, each on a new connection (ADR 21). It uses Netty, because the JDK's HTTP client supports
- * neither socket files nor trailers.
+ * Makes unary gRPC calls over HTTP/1.1, each on a new connection (ADR 21). It uses Netty, because the JDK's HTTP client
+ * supports neither socket files nor trailers.
  */
 record Http1Client(URI endpoint, RpcClient.Settings settings) {
     /** The compression flag and the length that precede a message. */

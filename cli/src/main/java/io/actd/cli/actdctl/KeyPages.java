@@ -26,7 +26,10 @@ final class KeyPages extends AbstractIterator<KeyValue> {
     private final long revision;
     private Iterator<KeyValue> page = Collections.emptyIterator();
 
-    /** @param store ends a response at {@link #PAGE_BYTES}, even before the limit of the request, and then sets {@code more} */
+    /**
+     * @param store ends a response at {@link #PAGE_BYTES}, even before the limit of the request, and then sets
+     *     {@code more}
+     */
     KeyPages(Function<RangeRequest, RangeResponse> store, List<Range> ranges, long revision) {
         this.store = store;
         this.unread = new ArrayDeque<>(ranges);

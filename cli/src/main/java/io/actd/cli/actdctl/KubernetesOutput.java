@@ -13,7 +13,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Prints Kubernetes objects as YAML, and has the options for that. It decodes in this process, so the server may be etcd. */
+/**
+ * Prints Kubernetes objects as YAML, and has the options for that. It decodes in this process, so the server may be
+ * etcd.
+ */
 final class KubernetesOutput {
     private static final int CONTEXT_LINES = 3;
 
@@ -116,8 +119,9 @@ final class KubernetesOutput {
     }
 
     private ByteString fingerprintKey() {
-        if (fingerprintKey == null)
+        if (fingerprintKey == null) {
             fingerprintKey = ByteString.copyFromUtf8(UUID.randomUUID().toString());
+        }
         return fingerprintKey;
     }
 }

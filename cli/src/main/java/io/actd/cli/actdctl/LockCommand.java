@@ -17,8 +17,10 @@ import picocli.CommandLine.Option;
         description = {
             "Acquires a named lock.",
             "",
-            "Holds the lock until interrupted, or until COMMAND exits. COMMAND gets ETCD_LOCK_KEY and ETCD_LOCK_REV in its"
-                    + " environment, and actdctl exits with its status. If the lock's session expires meanwhile, actdctl prints a"
+            "Holds the lock until interrupted, or until COMMAND exits. COMMAND"
+                    + " gets ETCD_LOCK_KEY and ETCD_LOCK_REV in its"
+                    + " environment, and actdctl exits with its status. If the lock's"
+                    + " session expires meanwhile, actdctl prints a"
                     + " warning, and fails even if COMMAND succeeds."
         },
         footer = {"", "Example:", "  actdctl lock backup -- ./backup --all"})

@@ -59,23 +59,29 @@ final class LogFetcher {
         return last.getIncarnation();
     }
 
-    /** Throws if the last entry has changed. That happens when a cluster is rolled back to a copy of its data directories. */
+    /**
+     * Throws if the last entry has changed. That happens when a cluster is rolled back to a copy of its data
+     * directories.
+     */
     void requireSameLog(RpcClient client) throws HistoryGapException {
         if (lastEntry == null) return;
         long index = AppliedLog.lastIndex(last);
         var page = read(client, ReadLogRequest.newBuilder().setAfterIndex(index - 1));
-        if (page.getEntriesCount() > 0 && !page.getEntries(0).equals(lastEntry))
+        if (page.getEntriesCount() > 0 && !page.getEntries(0).equals(lastEntry)) {
             throw new HistoryGapException("log entry " + index + " has changed: the store was restored");
+        }
     }
 
     /** Returns the next page, which is empty if the server has no further entries. */
     ReadLogResponse fetch(RpcClient client, long backupAgeMillis) throws HistoryGapException {
         long index = AppliedLog.lastIndex(last);
         var page = read(client, ReadLogRequest.newBuilder().setAfterIndex(index).setBackupAgeMillis(backupAgeMillis));
-        if (page.getIncarnation() != last.getIncarnation())
+        if (page.getIncarnation() != last.getIncarnation()) {
             throw new HistoryGapException("the cluster has another log: the store was restored");
-        if (page.getAfterIndex() != index)
+        }
+        if (page.getAfterIndex() != index) {
             throw new HistoryGapException("the server does not have the log entries after " + index);
+        }
         last = page;
         if (page.getEntriesCount() > 0) lastEntry = page.getEntriesList().getLast();
         revision = Math.max(revision, page.getAppliedRevision());

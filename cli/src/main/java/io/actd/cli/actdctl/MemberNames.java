@@ -17,8 +17,8 @@ record MemberNames(List<Member> members) {
     }
 
     /**
-     * Returns the ID for a name or a hexadecimal ID. A name such as {@code db} is also a number, so the order is: the ID
-     * of a member, a name, and then any other ID, which the server will reject.
+     * Returns the ID for a name or a hexadecimal ID. A name such as {@code db} is also a number, so the order is: the
+     * ID of a member, a name, and then any other ID, which the server will reject.
      *
      * @param errorPrefix with {@code errorSuffix}, etcdctl's text around the error for an invalid ID
      * @throws CommandException if the argument is none of these, or several members have that name

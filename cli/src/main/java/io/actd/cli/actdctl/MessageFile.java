@@ -13,8 +13,9 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of messages in a temporary file, for results that may not fit into memory. Each message is preceded and followed by
- * its length, so the list can be read in both directions. Throws {@link UncheckedIOException} if the disk fails. Not thread-safe.
+ * A list of messages in a temporary file, for results that may not fit into memory. Each message is preceded and
+ * followed by its length, so the list can be read in both directions. Throws {@link UncheckedIOException} if the disk
+ * fails. Not thread-safe.
  */
 final class MessageFile<M extends Message> implements AutoCloseable {
     private static final int LENGTHS_BYTES = 2 * Integer.BYTES;

@@ -25,8 +25,9 @@ final class MoveLeaderCommand extends ClientCommand {
                 var names = MemberNames.read(client);
                 long target = names.id(args.getFirst(), "", "");
                 if (status.getLeader() != id) {
-                    if (status.getLeader() != 0)
+                    if (status.getLeader() != 0) {
                         advice = "\nAdd the leader, " + names.text(status.getLeader()) + ", to --endpoints.";
+                    }
                     continue;
                 }
                 var request = MoveLeaderRequest.newBuilder().setTargetID(target).build();

@@ -10,8 +10,9 @@ final class OptionsCommand extends ClientCommand {
         println("The following options can be passed to any command:\n");
         for (var flag : Objects.requireNonNull(spec).root().options()) {
             var text = String.join("", flag.description());
-            if (!text.isEmpty() && !flag.versionHelp())
+            if (!text.isEmpty() && !flag.versionHelp()) {
                 println("  %-28s%s".formatted(String.join(", ", flag.names()), text));
+            }
         }
     }
 }

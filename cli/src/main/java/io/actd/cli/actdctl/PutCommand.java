@@ -64,8 +64,9 @@ final class PutCommand extends ClientCommand {
 
     private PutRequest request(boolean mayRead) {
         if (args.isEmpty()) throw missing();
-        if (ignoreValue && args.size() > 1)
+        if (ignoreValue && args.size() > 1) {
             throw badArguments("put command needs only 1 argument when 'ignore-value' is set");
+        }
         var request = PutRequest.newBuilder()
                 .setKey(bytes(args.getFirst()))
                 .setPrevKv(prevKv)
@@ -107,9 +108,11 @@ final class PutCommand extends ClientCommand {
                         client().settings().callTimeout(),
                         headers.toArray(String[]::new));
         long revision = response.getHeader().getRevision();
-        if (sequential)
+        if (sequential) {
             print(response, () -> bytes(SequentialKeys.name(request, revision).getKey()));
-        else print(response);
+        } else {
+            print(response);
+        }
     }
 
     /** Rounds up to seconds. A bare number is in seconds, as for {@code lease grant}. */
@@ -124,8 +127,9 @@ final class PutCommand extends ClientCommand {
         try {
             call(ExtensionGrpc.getQuotaListMethod(), QuotaListRequest.getDefaultInstance());
         } catch (RpcException e) {
-            if (e.code() == RpcException.UNIMPLEMENTED)
+            if (e.code() == RpcException.UNIMPLEMENTED) {
                 throw CommandException.error("the server does not support --ttl and --sequential: they need actd");
+            }
             // The put itself waits until a new cluster has decided its version.
             if (!e.is(EtcdError.NOT_CAPABLE)) throw e;
         }

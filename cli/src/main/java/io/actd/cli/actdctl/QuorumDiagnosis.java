@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
  * need a quorum.
  */
 record QuorumDiagnosis(RpcClient.Settings settings) {
-    private static final Pattern SYMPTOM = Pattern.compile(
-            "^(?!cannot reach).*(deadline exceeded|request timed out|no leader|reach a leader|leader changed|unhealthy cluster)");
+    private static final Pattern SYMPTOM = Pattern.compile("^(?!cannot reach).*(deadline exceeded|request timed out|no"
+            + " leader|reach a leader|leader changed|unhealthy cluster)");
 
     private enum State {
         HAS_LEADER("has a leader"),

@@ -96,9 +96,10 @@ final class QuotaCommands extends CommandGroup {
                     .setMaxLeases(maxLeases);
             boolean limitsPrefix = !ofPrefix.getAllFields().isEmpty();
             boolean limitsRole = !ofRole.getAllFields().isEmpty();
-            if (role.isEmpty() ? limitsRole : limitsPrefix)
+            if (role.isEmpty() ? limitsRole : limitsPrefix) {
                 throw badArguments(
                         "keys, bytes and history are limits of a prefix; rates, watches and leases need --role");
+            }
             if (maxKeys < 0 || (!limitsPrefix && !limitsRole)) throw badArguments("quota set needs a positive limit");
             var request = QuotaSetRequest.newBuilder();
             if (role.isEmpty()) request.setQuota(ofPrefix.setPrefix(bytes(args.getFirst())));
@@ -177,15 +178,17 @@ final class QuotaCommands extends CommandGroup {
             var request = QuotaSetRequest.newBuilder();
             if (!role.isEmpty()) {
                 if (list(this).getRoleQuotasList().stream()
-                        .noneMatch(quota -> quota.getRole().equals(role)))
+                        .noneMatch(quota -> quota.getRole().equals(role))) {
                     throw CommandException.error("no quota found for role " + GoText.quote(role));
+                }
                 set(this, request.setRoleQuota(RoleQuota.newBuilder().setRole(role)), "deleted");
                 return;
             }
             var prefix = bytes(args.getFirst());
             if (list(this).getQuotasList().stream()
-                    .noneMatch(usage -> usage.getQuota().getPrefix().equals(prefix)))
+                    .noneMatch(usage -> usage.getQuota().getPrefix().equals(prefix))) {
                 throw CommandException.error("no quota found for prefix " + GoText.quote(prefix));
+            }
             set(this, request.setQuota(Quota.newBuilder().setPrefix(prefix)), "deleted");
         }
     }

@@ -22,13 +22,15 @@ final class RequestIdOption {
     /** Makes the command's later calls carry the ID. Fails if the cluster would ignore it. */
     void applyTo(ClientCommand command) {
         if (id == null) return;
-        if (RequestId.parse(id) == null || !id.chars().allMatch(c -> c > ' ' && c <= '~'))
+        if (RequestId.parse(id) == null || !id.chars().allMatch(c -> c > ' ' && c <= '~')) {
             throw CommandException.badArguments(EtcdError.REQUEST_ID_INVALID.text());
+        }
         RpcClient client = command.client();
         client.addHeader(RequestId.HEADER, id);
         var status = client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-        if (!status.getStorageVersion().endsWith(RequestId.SUPPORTED_SUFFIX))
+        if (!status.getStorageVersion().endsWith(RequestId.SUPPORTED_SUFFIX)) {
             throw CommandException.error(
                     "--request-id needs a cluster in which all members run a version of actd that supports it");
+        }
     }
 }

@@ -64,8 +64,9 @@ final class RoleCommands extends CommandGroup {
         boolean fromKey;
 
         final Range range(List<String> keys) {
-            if (keys.size() > 1 && (prefix || fromKey))
+            if (keys.size() > 1 && (prefix || fromKey)) {
                 throw badArguments("unexpected endkey argument with " + (prefix ? "--prefix" : "--from-key") + " flag");
+            }
             if (prefix && fromKey) throw badArguments("--from-key and --prefix flags are mutually exclusive");
             return Range.of(keys, prefix, fromKey);
         }

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 
 /**
  * A full-screen view in the terminal, which the key {@code q} quits. The terminal's contents and mode are restored when
- * the view is closed or a signal ends the process. The JDK cannot set the mode or read the size, so {@code stty} does; if
- * that fails, e.g. because standard input is not a terminal, the view assumes 24 rows of 80 columns.
+ * the view is closed or a signal ends the process. The JDK cannot set the mode or read the size, so {@code stty} does;
+ * if that fails, e.g. because standard input is not a terminal, the view assumes 24 rows of 80 columns.
  */
 final class Screen implements AutoCloseable {
     /** Switches to the alternate screen, and turns off line wrapping and the cursor. */

@@ -81,15 +81,16 @@ record ServiceKeys(ClientCommand command, String prefix) {
     boolean remove(InstanceKey key) {
         boolean removed = remove(key.path());
         for (var other : ifPermitted(() -> instances(key.service())).orElse(List.of())) {
-            if (other.address().equals(key.id()) && !other.key().equals(key))
+            if (other.address().equals(key.id()) && !other.key().equals(key)) {
                 removed |= remove(other.key().path());
+            }
         }
         return removed;
     }
 
     /**
-     * Deletes the check first, so that the leader cannot publish the instance again. The leader deletes the other keys if
-     * the user may not. Returns whether anything was registered.
+     * Deletes the check first, so that the leader cannot publish the instance again. The leader deletes the other keys
+     * if the user may not. Returns whether anything was registered.
      */
     private boolean remove(String id) {
         if (!deleteIfPermitted(CHECK_PREFIX, id)) return delete(prefix, id);
@@ -139,8 +140,9 @@ record ServiceKeys(ClientCommand command, String prefix) {
         var address = key.id();
         if (published != null) {
             try {
-                if (key.service().isEmpty())
+                if (key.service().isEmpty()) {
                     throw new IllegalArgumentException("the key does not end with NAME/ADDRESS");
+                }
                 address = InstanceValue.address(published.getValue().toStringUtf8());
             } catch (IllegalArgumentException e) {
                 var reason = String.valueOf(e.getMessage());
@@ -165,8 +167,9 @@ record ServiceKeys(ClientCommand command, String prefix) {
         if (asPrefix) request.setRangeEnd(ClientCommand.Range.ofPrefix(key).end());
         var found = new TreeMap<String, KeyValue>();
         for (var keyValue :
-                command.call(KVGrpc.getRangeMethod(), request.build()).getKvsList())
+                command.call(KVGrpc.getRangeMethod(), request.build()).getKvsList()) {
             found.put(keyValue.getKey().substring(bytes(keyPrefix).size()).toStringUtf8(), keyValue);
+        }
         return found;
     }
 

@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A lease that a thread keeps alive, for the key of a lock or of a candidate in an election. It is revoked if the process
- * is interrupted before {@link #close}.
+ * A lease that a thread keeps alive, for the key of a lock or of a candidate in an election. It is revoked if the
+ * process is interrupted before {@link #close}.
  */
 final class Session implements AutoCloseable {
     private static final long RETRY_DELAY_MILLIS = 200;
@@ -51,8 +51,8 @@ final class Session implements AutoCloseable {
     }
 
     /**
-     * Renews a lease until it has expired, no member has renewed it for its TTL, or it is {@code stopped}. Reconnects after a failure,
-     * because a lease must outlast the restart of a member.
+     * Renews a lease until it has expired, no member has renewed it for its TTL, or it is {@code stopped}. Reconnects
+     * after a failure, because a lease must outlast the restart of a member.
      */
     static void keepAlive(
             RpcClient.Settings first,

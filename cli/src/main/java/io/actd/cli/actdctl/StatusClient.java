@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Calls ClusterStatus or Diagnose, and needs no quorum, not even to log in. A member that has had no leader since its start closes
- * HTTP/2 connections (ADR 21). It knows least, so it is asked over HTTP/1.1 only if no endpoint serves clients.
+ * Calls ClusterStatus or Diagnose, and needs no quorum, not even to log in. A member that has had no leader since its
+ * start closes HTTP/2 connections (ADR 21). It knows least, so it is asked over HTTP/1.1 only if no endpoint serves
+ * clients.
  */
 record StatusClient(RpcClient.Settings settings) {
     /** Fails like {@link RpcClient#call}. */
@@ -39,7 +40,10 @@ record StatusClient(RpcClient.Settings settings) {
         }
     }
 
-    /** Exchanges the password for a token. Returns nothing if no password is to be used, or if authentication is disabled. */
+    /**
+     * Exchanges the password for a token. Returns nothing if no password is to be used, or if authentication is
+     * disabled.
+     */
     private Optional<String> logIn(Function<StatusAuthenticateRequest, AuthenticateResponse> call) {
         if (settings.user().isEmpty() || !settings.token().isEmpty()) return Optional.empty();
         var request =

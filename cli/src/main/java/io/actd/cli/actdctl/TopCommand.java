@@ -83,13 +83,15 @@ final class TopCommand extends ClientCommand {
                 pollers.forEach(ActivityPoller::request);
                 long nextNanos = System.nanoTime() + everyNanos;
                 var reports = new ArrayList<ActivityPoller.Report>();
-                for (var poller : pollers)
+                for (var poller : pollers) {
                     reports.add(poller.await(started ? nextNanos - System.nanoTime() : Long.MAX_VALUE));
+                }
                 long failed = reports.stream()
                         .filter(report -> !report.error().isEmpty())
                         .count();
-                if (!started && failed == reports.size())
+                if (!started && failed == reports.size()) {
                     throw CommandException.error(reports.getFirst().error());
+                }
                 show(format().equals("json") ? ActivityFormat.json(reports) : ActivityFormat.tables(reports, rows));
                 if (once && failed > 0) exitStatus = CommandException.ERROR;
                 if (once) return;

@@ -151,10 +151,12 @@ final class TxnCommand extends ClientCommand {
 
     private <V extends ClientCommand> V parse(V command, String... args) {
         var parsed = new CommandLine(command).parseArgs(args);
-        if (parsed.hasMatchedOption("--backup"))
+        if (parsed.hasMatchedOption("--backup")) {
             throw new CommandException(BAD_INPUT, "a txn cannot read from a backup");
-        if (parsed.hasMatchedOption("--request-id"))
+        }
+        if (parsed.hasMatchedOption("--request-id")) {
             throw new CommandException(BAD_INPUT, "--request-id belongs to the whole txn, not to one of its requests");
+        }
         return withSharedOutput(command);
     }
 

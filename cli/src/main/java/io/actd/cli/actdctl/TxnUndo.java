@@ -29,9 +29,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * An undo that this process plans, and applies with ordinary transactions. It serves the cases that the {@code Undo} request
- * cannot express: a state from a backup, filters, protected keys, and several prefixes. Each transaction requires that its keys still have the
- * mod revisions of the preview. The plan is kept in temporary files. Not thread-safe.
+ * An undo that this process plans, and applies with ordinary transactions. It serves the cases that the {@code Undo}
+ * request cannot express: a state from a backup, filters, protected keys, and several prefixes. Each transaction
+ * requires that its keys still have the mod revisions of the preview. The plan is kept in temporary files. Not
+ * thread-safe.
  */
 final class TxnUndo implements AutoCloseable {
     // These fit into the defaults of --max-txn-ops and --max-request-bytes.
@@ -49,7 +50,10 @@ final class TxnUndo implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    /** Compares old keys with those that the cluster has now, and returns what a dry run of {@code Undo} would. Call it once. */
+    /**
+     * Compares old keys with those that the cluster has now, and returns what a dry run of {@code Undo} would. Call it
+     * once.
+     */
     UndoResponse plan(
             History.Keys old, List<Range> ranges, ChangeFilter filter, long maxEvents, boolean allowProtected) {
         var events = new FirstEvents(maxEvents);
@@ -136,8 +140,9 @@ final class TxnUndo implements AutoCloseable {
             else counts.setUpdated(counts.getUpdated() + 1);
         }
         var response = command.client().call(KVGrpc.getTxnMethod(), txn.build(), timeout);
-        if (response.getSucceeded())
+        if (response.getSucceeded()) {
             return counts.setHeader(response.getHeader()).build();
+        }
         var key = txn.getCompareList().stream()
                 .filter(this::isStale)
                 .findFirst()

@@ -31,7 +31,8 @@ import picocli.CommandLine.Option;
             "",
             "POINT is " + PointInTime.FORMS + ".",
             "The preview marks current values with - and restored values with +.",
-            "An undo is one atomic write, or several if the preview says so. A write fails if its keys have changed since the preview.",
+            "An undo is one atomic write, or several if the preview says so. A write"
+                    + " fails if its keys have changed since the preview.",
             "Each request may take up to 60s unless --command-timeout is set."
         })
 final class UndoCommand extends ClientCommand {
@@ -59,8 +60,8 @@ final class UndoCommand extends ClientCommand {
 
     @Option(
             names = "--allow-protected",
-            description =
-                    "also changes Pekko journals, locks, elections and queues, which breaks their guarantees; stop their clients first")
+            description = "also changes Pekko journals, locks, elections and queues, which"
+                    + " breaks their guarantees; stop their clients first")
     boolean allowProtected;
 
     @Mixin
@@ -97,14 +98,17 @@ final class UndoCommand extends ClientCommand {
         requireArgs(1, Integer.MAX_VALUE, "undo needs an argument: a prefix");
         if (to == null) throw badArguments("undo needs --to: the revision or time to restore");
         requireFormat("simple", "json");
-        if (format().equals("json") && !yes && !dryRun)
+        if (format().equals("json") && !yes && !dryRun) {
             throw badArguments("with `--write-out=json`, undo needs `--yes` or `--dry-run`");
+        }
         var ranges = Range.ofPrefixes(args);
         var point = PointInTime.parse("--to", to);
         try (var history = backup.open(this)) {
-            if (history instanceof ClusterHistory cluster && ranges.size() == 1 && !filter.isSet() && !allowProtected)
+            if (history instanceof ClusterHistory cluster && ranges.size() == 1 && !filter.isSet() && !allowProtected) {
                 execute(planOnServer(ranges.getFirst(), cluster.revision(point, false)));
-            else undoWithTransactions(history, point, ranges);
+            } else {
+                undoWithTransactions(history, point, ranges);
+            }
         }
     }
 
@@ -135,11 +139,15 @@ final class UndoCommand extends ClientCommand {
         return client().call(ExtensionGrpc.getUndoMethod(), request.build(), flags().timeoutOr(DEFAULT_TIMEOUT));
     }
 
-    /** Restoring a backup takes long, so this first finds out whether the cluster is the right one, and lets the user read. */
+    /**
+     * Restoring a backup takes long, so this first finds out whether the cluster is the right one, and lets the user
+     * read.
+     */
     private void checkCluster(BackupHistory saved, List<Range> ranges) {
         long clusterId = 0;
-        for (var range : ranges)
+        for (var range : ranges) {
             clusterId = new ClusterHistory(this).header(range).getClusterId();
+        }
         var savedCluster = saved.cluster();
         if (force || savedCluster.isEmpty() || savedCluster.equals(Long.toHexString(clusterId))) return;
         throw CommandException.error(backup.location + " is the backup of cluster " + savedCluster + ", and this is "
@@ -195,8 +203,9 @@ final class UndoCommand extends ClientCommand {
             try {
                 add(total, plan.step.apply(i));
             } catch (RpcException e) {
-                if (e.isUnanswered())
+                if (e.isUnanswered()) {
                     printError("The last write may still take effect. --dry-run shows what remains to undo.");
+                }
                 if (plan.steps == 1) throw ClusterHistory.withAdvice(e);
                 printError("Stopped at step " + position + ". The earlier steps have changed " + changes(total.build())
                         + ofAll + ", and remain in effect.");
@@ -207,8 +216,9 @@ final class UndoCommand extends ClientCommand {
                                 : "Once the cause is removed, " + plan.howToContinue());
                 throw CommandException.error(e.text().replace(", so nothing was undone", ""));
             }
-            if (plan.steps > 1 && (i + 1) % Math.ceilDiv(plan.steps, MAX_PROGRESS_LINES) == 0)
+            if (plan.steps > 1 && (i + 1) % Math.ceilDiv(plan.steps, MAX_PROGRESS_LINES) == 0) {
                 printError("Step " + position + ": " + changes(total.build()) + ofAll);
+            }
         }
         return total.build();
     }
@@ -231,13 +241,16 @@ final class UndoCommand extends ClientCommand {
                         ? "Nothing to undo since revision " + revision
                         : "Back to revision " + revision + ": " + preview.getCreated() + " to create, "
                                 + preview.getUpdated() + " to update, " + preview.getDeleted() + " to delete");
-        if (preview.getSkipped() > 0)
+        if (preview.getSkipped() > 0) {
             println("Keys that are skipped because their lease is gone: " + preview.getSkipped());
+        }
         for (var event : preview.getEventsList()) {
             if (kubernetes.printDiff(
                     event.getKv().getKey(),
                     event.getPrevKv().getValue(),
-                    event.getKv().getValue())) continue;
+                    event.getKv().getValue())) {
+                continue;
+            }
             if (event.hasPrevKv()) printLine("- ", event.getPrevKv());
             if (event.getType() == Event.EventType.PUT) printLine("+ ", event.getKv());
         }

@@ -38,8 +38,9 @@ final class UsageCommand extends ClientCommand {
     void run() {
         requireArgs(0, 1, "usage takes at most one argument: a prefix");
         requireFormat("simple", "json", "protobuf");
-        if (limit < 1 || hotKeys < 0)
+        if (limit < 1 || hotKeys < 0) {
             throw badArguments("--limit must be positive, and --hot-keys must not be negative");
+        }
         var request = UsageRequest.newBuilder()
                 .setPrefix(bytes(args.isEmpty() ? "" : args.getFirst()))
                 .setDelimiter(bytes(delimiter))

@@ -72,8 +72,9 @@ final class UserCommands extends CommandGroup {
                     .setOptions(UserAddOptions.newBuilder().setNoPassword(noPassword));
             int colon = name.indexOf(':');
             if (noPassword) {
-                if (!newPassword.isEmpty())
+                if (!newPassword.isEmpty()) {
                     throw badArguments("--no-password and --new-user-password flags are mutually exclusive");
+                }
                 request.setName(name);
             } else if (!newPassword.isEmpty()) {
                 request.setName(name).setPassword(newPassword);

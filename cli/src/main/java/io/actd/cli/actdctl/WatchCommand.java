@@ -70,8 +70,9 @@ final class WatchCommand extends ClientCommand {
 
     private void readCommands() {
         try (var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            for (var line = lines.readLine(); line != null; line = lines.readLine())
+            for (var line = lines.readLine(); line != null; line = lines.readLine()) {
                 runInteractive(GoText.splitArgs(line));
+            }
         } catch (IOException e) {
             throw new CommandException(3, "Error reading watch request line: " + e.getMessage());
         }
@@ -121,8 +122,9 @@ final class WatchCommand extends ClientCommand {
 
     private static Range range(WatchCommand options) {
         var keys = keys(options);
-        if (keys.isEmpty() || keys.size() > 2 || (keys.size() == 2 && options.prefix))
+        if (keys.isEmpty() || keys.size() > 2 || (keys.size() == 2 && options.prefix)) {
             throw badArguments("bad number of arguments");
+        }
         return Range.of(keys, options.prefix, false);
     }
 
@@ -213,8 +215,9 @@ final class WatchCommand extends ClientCommand {
             environment.put("ETCD_WATCH_KEY", GoText.quote(event.getKv().getKey()));
             environment.put("ETCD_WATCH_VALUE", GoText.quote(event.getKv().getValue()));
             int code = process.start().waitFor();
-            if (code != 0)
+            if (code != 0) {
                 throw CommandException.error("command " + flags().command + " error (exit status " + code + ")");
+            }
         } catch (IOException e) {
             throw CommandException.error("command " + flags().command + " error (" + e.getMessage() + ")");
         } catch (InterruptedException e) {

@@ -29,8 +29,9 @@ final class WatchPosition {
     @Nullable
     WatchResponse advance(WatchResponse response) {
         if (response.getEventsCount() == 0) {
-            if (!response.getCreated() || revision == 0)
+            if (!response.getCreated() || revision == 0) {
                 moveTo(response.getHeader().getRevision() + 1);
+            }
             return response;
         }
         var unseen = response.toBuilder().clearEvents();

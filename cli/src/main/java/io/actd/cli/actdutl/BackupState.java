@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The state that a cluster had at a point of a backup. The point is restored into a temporary store, so a backup can answer
- * any query that a member can. A time refers to the clocks of the members, as in a query of the cluster. Not thread-safe.
+ * The state that a cluster had at a point of a backup. The point is restored into a temporary store, so a backup can
+ * answer any query that a member can. A time refers to the clocks of the members, as in a query of the cluster. Not
+ * thread-safe.
  */
 public final class BackupState implements Closeable {
     /** Reads the changes of a replay before they are compacted. */

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 
 /**
- * Verifies a backup. It restores each snapshot into a temporary store, and applies the log up to the next hash that the server has
- * reported. The store must then have the same hash.
+ * Verifies a backup. It restores each snapshot into a temporary store, and applies the log up to the next hash that the
+ * server has reported. The store must then have the same hash.
  */
 final class BackupVerifier {
     private final Consumer<String> errors;
@@ -82,7 +82,10 @@ final class BackupVerifier {
         }
     }
 
-    /** Compares the hash of the snapshot's revision and the next later one. Without a later one, it applies the whole log. */
+    /**
+     * Compares the hash of the snapshot's revision and the next later one. Without a later one, it applies the whole
+     * log.
+     */
     private void replay(BackupSeries series, SavedSnapshot snapshot, long logStart, List<HashKVResponse> serverHashes)
             throws IOException {
         try (var directory = new TempDirectory();
@@ -99,8 +102,9 @@ final class BackupVerifier {
                 if (revision < snapshot.revision() || revision > lastRevision) continue;
                 replayer.replayTo(new RestorePoint(series, snapshot, revision, null));
                 // The hash of a revision that the server has just compacted covers records that are removed here.
-                if (replayer.state().store().compactedRevision() <= hash.getCompactRevision())
+                if (replayer.state().store().compactedRevision() <= hash.getCompactRevision()) {
                     compare(replayer.state().store(), hash);
+                }
                 if (revision > snapshot.revision()) return;
             }
             replayer.replayTo(new RestorePoint(series, snapshot, snapshot.revision(), Instant.MAX));

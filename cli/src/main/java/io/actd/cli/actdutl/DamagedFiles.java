@@ -13,7 +13,9 @@ final class DamagedFiles {
 
     private DamagedFiles() {}
 
-    /** Returns the entries of a directory whose names match, sorted by the numbers in their names. It need not exist. */
+    /**
+     * Returns the entries of a directory whose names match, sorted by the numbers in their names. It need not exist.
+     */
     static List<Path> list(Path directory, String namePattern) throws IOException {
         return DataDirBuilder.ENVIRONMENT.disk().list(directory).stream()
                 .filter(name -> name.matches(namePattern))

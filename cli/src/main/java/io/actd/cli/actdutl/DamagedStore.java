@@ -36,7 +36,8 @@ final class DamagedStore implements Closeable {
     /**
      * What is left of the revisions database and the blob files.
      *
-     * @param intact whether the engine has read the whole database. Otherwise {@code records} may lack some, and have some that a compaction has deleted
+     * @param intact whether the engine has read the whole database. Otherwise {@code records} may lack some, and have
+     *     some that a compaction has deleted
      * @param cuts the keys of records after which the rest of their revision may be missing
      */
     record Revisions(Backend records, boolean intact, List<byte[]> cuts) {}
@@ -58,7 +59,10 @@ final class DamagedStore implements Closeable {
                 : StorageEngine.ROCKSDB;
     }
 
-    /** Returns the main database as of the last flush before any damage in its log, or null if it cannot be read completely. */
+    /**
+     * Returns the main database as of the last flush before any damage in its log, or null if it cannot be read
+     * completely.
+     */
     @Nullable
     Backend openMain() throws IOException {
         var main = openCopy(directory, true);
@@ -69,16 +73,19 @@ final class DamagedStore implements Closeable {
     Revisions openRevisions(byte @Nullable [] newestKey) throws IOException {
         var source = directory.resolve(SplitBackend.REVISIONS);
         var copy = openCopy(source, false);
-        if (copy != null && (newestKey == null || copy.get(Bucket.KEY, newestKey) != null))
+        if (copy != null && (newestKey == null || copy.get(Bucket.KEY, newestKey) != null)) {
             return new Revisions(withBlobs(copy), true, List.of());
+        }
 
         var collector = new Collector(newDatabase("collected"));
         var tables = DamagedFiles.list(source, TABLE);
         try (var progress = new ProgressBar("reading the damaged database", 0)) {
             for (var table : tables) {
-                if (engine() == StorageEngine.LEVELDB)
+                if (engine() == StorageEngine.LEVELDB) {
                     EngineFiles.readLevelDbTable(DamagedFiles.read(table), collector);
-                else EngineFiles.readRocksDbTable(table, collector);
+                } else {
+                    EngineFiles.readRocksDbTable(table, collector);
+                }
                 collector.endFile();
                 progress.add(Files.size(table));
             }
@@ -110,8 +117,9 @@ final class DamagedStore implements Closeable {
                 progress.add(bytes.length);
             }
         }
-        if (manifests.size() == 1)
+        if (manifests.size() == 1) {
             Files.writeString(copy.resolve("CURRENT"), manifests.getFirst().getFileName() + "\n");
+        }
         if (!Files.exists(copy.resolve("CURRENT"))) return null;
         if (engine() == StorageEngine.ROCKSDB) Files.writeString(copy.resolve("IDENTITY"), "copy");
         try (var progress = new ProgressBar("checking " + source, 0)) {
@@ -172,8 +180,8 @@ final class DamagedStore implements Closeable {
     }
 
     /**
-     * Merges files without their manifest. That is possible because a revision never changes. Only its pointer and the number of the last
-     * compaction do. Both begin with a zero byte and only grow.
+     * Merges files without their manifest. That is possible because a revision never changes. Only its pointer and the
+     * number of the last compaction do. Both begin with a zero byte and only grow.
      */
     private static final class Collector implements EngineFiles.Visitor {
         final Writer writer;

@@ -30,8 +30,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The intact entries of a WAL (spec FM-9 to FM-22). Unlike a member, it continues after damage, and also provides the entries before
- * the last snapshot record. It holds one segment in memory.
+ * The intact entries of a WAL (spec FM-9 to FM-22). Unlike a member, it continues after damage, and also provides the
+ * entries before the last snapshot record. It holds one segment in memory.
  */
 final class DamagedWal {
     /** The metadata follow the checksum record at the start of each segment. */
@@ -90,7 +90,10 @@ final class DamagedWal {
         return TreeRangeSet.create(terms.asMapOfRanges().keySet()).encloses(Range.openClosed(index, lastIndex()));
     }
 
-    /** Passes on the intact entries after an index in order, committed or not. An entry that was written twice may be repeated. */
+    /**
+     * Passes on the intact entries after an index in order, committed or not. An entry that was written twice may be
+     * repeated.
+     */
     void forEachAfter(long index, Consumer<Entry> entries) throws IOException {
         scan("applying the WAL", record -> {
             if (record instanceof LogEntry entry
@@ -114,8 +117,9 @@ final class DamagedWal {
         switch (record) {
             case LogEntry entry -> {
                 // A new leader may have overwritten uncommitted entries within the damage.
-                if (damageAfterLastEntry && entry.getTerm() != lastEntry.term())
+                if (damageAfterLastEntry && entry.getTerm() != lastEntry.term()) {
                     terms.remove(Range.greaterThan(commitIndex));
+                }
                 terms.remove(Range.greaterThan(entry.getIndex()));
                 terms.putCoalescing(Range.openClosed(entry.getIndex() - 1, entry.getIndex()), entry.getTerm());
                 lastEntry = new EntryId(entry.getTerm(), entry.getIndex());
@@ -146,7 +150,9 @@ final class DamagedWal {
         }
     }
 
-    /** Uses only the first and the last chain of a segment, because one in between could be a part of a client's value. */
+    /**
+     * Uses only the first and the last chain of a segment, because one in between could be a part of a client's value.
+     */
     private void scan(byte[] content, Consumer<@Nullable Message> records, ProgressBar progress) {
         int used = content.length;
         while (used > 0 && content[used - 1] == 0) used--;
@@ -165,7 +171,10 @@ final class DamagedWal {
         endsWithUnusedSpace = end < content.length;
     }
 
-    /** Passes on the records that continue the checksum of the one at {@code start}. Returns their end, or {@code start} if there are none. */
+    /**
+     * Passes on the records that continue the checksum of the one at {@code start}. Returns their end, or {@code start}
+     * if there are none.
+     */
     private static int readChain(
             byte[] content, int start, Consumer<@Nullable Message> records, LongConsumer progress) {
         var segment = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
@@ -206,8 +215,9 @@ final class DamagedWal {
                     case RecordFrame.SNAPSHOT -> SnapshotMarkRecord.parseFrom(record.getData());
                     default -> null;
                 };
-        if (message instanceof LogEntry entry && entry.getType() != EntryType.EntryNormal && !entry.hasData())
+        if (message instanceof LogEntry entry && entry.getType() != EntryType.EntryNormal && !entry.hasData()) {
             return null;
+        }
         if (message instanceof HardStateRecord state && state.getTerm() == 0) return null;
         return message != null && message.getUnknownFields().asMap().isEmpty() ? message : null;
     }

@@ -94,8 +94,9 @@ final class DataDirBuilder implements AutoCloseable {
         var newWal = walDir == null ? defaultWal : tempPath(walDir);
         log.writeTo(ENVIRONMENT, newWal, snapshotMetadata, incarnation);
         // The first start recognizes a separate WAL by this copy of its identity.
-        if (restored && walDir != null)
+        if (restored && walDir != null) {
             DiskIdentity.of(ENVIRONMENT, newWal).withLog(log.owner().clusterId(), ENVIRONMENT, defaultWal);
+        }
         disk.syncDirectory(snapDir());
         disk.syncDirectory(tempDir.resolve("member"));
         disk.syncDirectory(tempDir);

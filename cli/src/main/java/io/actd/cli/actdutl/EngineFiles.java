@@ -19,8 +19,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /**
- * Reads the puts with correct checksums from single files of LevelDB and RocksDB. LevelDB's own repair would give damaged blocks new
- * checksums, and RocksDB has none in Java. Formats: {@code doc/log_format.md} and {@code doc/table_format.md} of LevelDB.
+ * Reads the puts with correct checksums from single files of LevelDB and RocksDB. LevelDB's own repair would give
+ * damaged blocks new checksums, and RocksDB has none in Java. Formats: {@code doc/log_format.md} and
+ * {@code doc/table_format.md} of LevelDB.
  */
 final class EngineFiles {
     private static final int LOG_BLOCK_BYTES = 32 << 10;
@@ -44,7 +45,10 @@ final class EngineFiles {
 
     private EngineFiles() {}
 
-    /** Reads the intact batches of a log of either engine. Returns the offset after the last one that precedes all damage. */
+    /**
+     * Reads the intact batches of a log of either engine. Returns the offset after the last one that precedes all
+     * damage.
+     */
     static int readLog(byte[] content, Visitor visitor) throws IOException {
         var log = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         int intactBytes = 0;
@@ -148,7 +152,10 @@ final class EngineFiles {
         }
     }
 
-    /** Finds the next key at which a seek succeeds, by an exponential search that treats keys as numbers. Returns null if there is none. */
+    /**
+     * Finds the next key at which a seek succeeds, by an exponential search that treats keys as numbers. Returns null
+     * if there is none.
+     */
     private static byte @Nullable [] afterDamage(SstFileReader table, ReadOptions read, byte[] lastKey) {
         int keyBytes = 32; // more than any key has
         var failing = new BigInteger(Arrays.copyOf(lastKey.length == 0 ? new byte[] {1} : lastKey, keyBytes));

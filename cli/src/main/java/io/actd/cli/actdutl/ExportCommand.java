@@ -12,9 +12,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Converts the data directory of a stopped actd member to a new one for etcd 3.7. The source is not modified.",
+            "Converts the data directory of a stopped actd member to a new"
+                    + " one for etcd 3.7. The source is not modified.",
             "",
-            "The member and cluster IDs are preserved. To migrate a cluster, stop and export every member, then start them all.",
+            "The member and cluster IDs are preserved. To migrate a cluster, stop"
+                    + " and export every member, then start them all.",
             "Prefix quotas, request IDs and the times of revisions are not exported, because etcd cannot keep them."
         },
         footer = {"", "Example:", "  actdutl export /var/lib/actd --data-dir /var/lib/etcd"})

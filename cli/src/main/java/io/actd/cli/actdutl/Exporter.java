@@ -93,8 +93,9 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
                 .clearClientHash()
                 .getAllFields()
                 .keySet()) {
-            if (field.getNumber() >= FIRST_ACTD_FIELD && field.getNumber() <= LAST_ACTD_FIELD)
+            if (field.getNumber() >= FIRST_ACTD_FIELD && field.getNumber() <= LAST_ACTD_FIELD) {
                 return "uses " + field.getName();
+            }
         }
         return hasQuotas && (command.hasPut() || command.hasTxn() || command.hasLeaseGrant())
                 ? "is subject to prefix quotas"

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Converts the data directory of an etcd member to a new one for actd. The source is not modified.",
             "",
-            "It first prints the members of the cluster. The member and cluster IDs are preserved. To migrate a cluster, import every member, then start them all."
+            "It first prints the members of the cluster. The member and cluster IDs are preserved."
+                    + " To migrate a cluster, import every member, then start them all."
                     + " etcd may keep running if there are no writes."
         },
         footer = {

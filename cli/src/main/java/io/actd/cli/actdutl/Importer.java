@@ -28,8 +28,9 @@ record Importer(Path dataDir, @Nullable Path walDir) {
      */
     long writeTo(Path target, Consumer<List<Member>> beforeWriting, Consumer<String> warnings) throws IOException {
         var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
-        if (!Files.isDirectory(wal))
+        if (!Files.isDirectory(wal)) {
             throw CommandException.error(wal + " does not exist: " + dataDir + " is not an etcd data directory");
+        }
         if (Files.isDirectory(dataDir.resolve("member/snap/db"))) {
             throw CommandException.error(dataDir + " is a data directory of actd: expected one of etcd");
         }

@@ -24,8 +24,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the log entries of a backup to one of its snapshots. It uses the state machine of a member, so every command and
- * every table is restored. It needs as much memory as a member.
+ * Applies the log entries of a backup to one of its snapshots. It uses the state machine of a member, so every command
+ * and every table is restored. It needs as much memory as a member.
  */
 final class LogReplayer implements AutoCloseable {
     static final long FLUSH_BYTES = 4 << 20;
@@ -92,8 +92,8 @@ final class LogReplayer implements AutoCloseable {
     }
 
     /**
-     * Like {@link #replayTo}, but a time refers to when an entry was written, and not to when it was saved. The two differ for
-     * the entries that a backup has fetched after an interruption.
+     * Like {@link #replayTo}, but a time refers to when an entry was written, and not to when it was saved. The two
+     * differ for the entries that a backup has fetched after an interruption.
      */
     void replayWrittenBy(RestorePoint target, BackupState.Reader reader) throws IOException {
         long readRevision = state.appliedRevision();
@@ -126,15 +126,19 @@ final class LogReplayer implements AutoCloseable {
                 : command.getUnixMillis();
     }
 
-    /** Reads records until the page has the next entry. Returns false if no further entry can have been written by the target. */
+    /**
+     * Reads records until the page has the next entry. Returns false if no further entry can have been written by the
+     * target.
+     */
     private boolean hasEntry(RestorePoint target) throws IOException {
         while (state.appliedIndex() >= AppliedLog.lastIndex(page)) {
             if (changes == null) return false;
             boolean isLater = !target.includes(changes.millis());
             if (isLater && changes.isUpToDate() && state.appliedRevision() >= target.revision()) return false;
             if (readRecord(millis -> true)) continue;
-            if (isLater && page.getAppliedRevision() == 0)
+            if (isLater && page.getAppliedRevision() == 0) {
                 throw CommandException.error("the backup was interrupted, and has not caught up with that time");
+            }
             return false;
         }
         return true;
@@ -148,8 +152,9 @@ final class LogReplayer implements AutoCloseable {
     }
 
     private void finish(RestorePoint target) {
-        if (state.appliedRevision() < target.revision())
+        if (state.appliedRevision() < target.revision()) {
             throw CommandException.error("the backup ends before revision " + target.revision());
+        }
         flush(machine);
     }
 
@@ -161,7 +166,10 @@ final class LogReplayer implements AutoCloseable {
         return true;
     }
 
-    /** Writes the buffered records, and then removes those that are compacted, so that a long log does not fill the disk. */
+    /**
+     * Writes the buffered records, and then removes those that are compacted, so that a long log does not fill the
+     * disk.
+     */
     static void flush(StateMachine machine) {
         machine.flush();
         var store = machine.view().store();

@@ -51,14 +51,15 @@ record NewMember(InitialMembers initialMembers, long bumpRevision) {
         for (var named : StoreFile.BUCKETS) {
             var bucket = named.bucket();
             if (named.content() == NamedBucket.Content.MEMBERSHIP) store.removeIf(bucket, key -> true);
-            if (named.content() != NamedBucket.Content.DATA)
+            if (named.content() != NamedBucket.Content.DATA) {
                 bootstrapped.forEach(bucket, (key, value) -> store.put(bucket, key, value));
+            }
         }
     }
 
     /**
-     * Derives a distinct incarnation for each restored state: members of different incarnations reject each
-     * other's messages.
+     * Derives a distinct incarnation for each restored state: members of different incarnations reject each other's
+     * messages.
      */
     private Incarnation incarnation(long fingerprint, long replayedIndex, long revision) {
         long snapshot = fingerprint + replayedIndex;

@@ -41,8 +41,10 @@ final class OfflineSnapshotCommands extends CommandGroup {
             description = {
                 "Creates an actd data directory from a snapshot of etcd 3.4 to 3.7 or of actd.",
                 "",
-                "The member starts a new cluster with the keys, leases, users and alarms of the snapshot. Restore one member,"
-                        + " and start the others with empty directories and the same --initial-cluster; or restore each."
+                "The member starts a new cluster with the keys, leases, users and"
+                        + " alarms of the snapshot. Restore one member,"
+                        + " and start the others with empty directories and the same"
+                        + " --initial-cluster; or restore each."
             },
             footer = {
                 "",

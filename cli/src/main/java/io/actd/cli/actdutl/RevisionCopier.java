@@ -26,11 +26,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the revisions of a damaged store. Up to its revision, the checkpoint of the key index says which records must exist and what
- * their keys are. After it, a missing record shows only as a gap in the numbering.
+ * Copies the revisions of a damaged store. Up to its revision, the checkpoint of the key index says which records must
+ * exist and what their keys are. After it, a missing record shows only as a gap in the numbering.
  *
- * <p>A lost put is replaced by one with a marker as its value. It hides the key's older values, and lets the WAL's entries compare its
- * revisions as they did on the member. An entry that copies the lost value copies the marker.
+ * <p>A lost put is replaced by one with a marker as its value. It hides the key's older values, and lets the WAL's
+ * entries compare its revisions as they did on the member. An entry that copies the lost value copies the marker.
  */
 final class RevisionCopier {
     private final ByteString marker = ByteString.copyFromUtf8(UUID.randomUUID().toString());
@@ -81,9 +81,10 @@ final class RevisionCopier {
             // An older checkpoint lacks the deletions that the compaction has removed together with their puts.
             boolean missingIsCompacted = source.intact() && checkpoint < compacted;
             try (var changes = expected.flush().scan(Bucket.KEY, new byte[0], end)) {
-                while (checkpoint > 0 && changes.next())
+                while (checkpoint > 0 && changes.next()) {
                     progress.add(copyExpected(
                             source, changes.key(), KeyValue.parseFrom(changes.value()), missingIsCompacted));
+                }
             }
             copyAfter(Math.max(1, checkpoint), source, newestKey, source.intact() ? compacted : 0, progress);
         }
@@ -130,9 +131,10 @@ final class RevisionCopier {
             putLost(key, expected, Ints.fromByteArray(expected.getValue().toByteArray()));
             return 0;
         }
-        if (!Arrays.equals(RevisionRecords.userKey(record), expected.getKey().toByteArray()))
-            throw CommandException.error(
-                    "the checkpoint of the key index belongs to another store: salvage a copy without the directory \"checkpoint\"");
+        if (!Arrays.equals(RevisionRecords.userKey(record), expected.getKey().toByteArray())) {
+            throw CommandException.error("the checkpoint of the key index belongs to another store: salvage"
+                    + " a copy without the directory \"checkpoint\"");
+        }
         put(key, record);
         return record.length;
     }

@@ -70,8 +70,8 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description =
-                    "adds N to the revision and compacts there, so that clients read all keys again (default ${DEFAULT-VALUE})")
+            description = "adds N to the revision and compacts there, so that clients read"
+                    + " all keys again (default ${DEFAULT-VALUE})")
     long bumpRevision = 1_000_000_000;
 
     @Option(
@@ -89,23 +89,28 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
 
     @Override
     protected void run() throws IOException {
-        if (dataDir == null || outputDir == null)
+        if (dataDir == null || outputDir == null) {
             throw CommandException.badArguments("salvage requires --data-dir and --output-dir");
+        }
         if (bumpRevision <= 0) throw CommandException.badArguments("--bump-revision must be positive");
-        if (!List.of("simple", "json").contains(format()))
+        if (!List.of("simple", "json").contains(format())) {
             throw new CommandException(CommandException.BAD_VALUE, "unsupported output format");
+        }
         var source = new StoppedMember(dataDir, walDir);
         requireSeparate(source, outputDir);
         if (outputWalDir != null) {
             requireSeparate(source, outputWalDir);
-            if (real(outputWalDir).resolveSibling(".").equals(real(source.wal()).resolveSibling(".")))
-                throw CommandException.error(
-                        "the old and the new WAL need different parent directories, because each has its disk.json there");
+            if (real(outputWalDir).resolveSibling(".").equals(real(source.wal()).resolveSibling("."))) {
+                throw CommandException.error("the old and the new WAL need different parent directories,"
+                        + " because each has its disk.json there");
+            }
         }
-        if (!DamagedFiles.list(outputDir, ".*").isEmpty())
+        if (!DamagedFiles.list(outputDir, ".*").isEmpty()) {
             throw CommandException.error("output-dir \"" + outputDir + "\" is not empty");
-        if (walDir == null && !Files.exists(source.wal()))
+        }
+        if (walDir == null && !Files.exists(source.wal())) {
             printWarning(source.wal() + " does not exist. If the member has a separate WAL directory, add --wal-dir");
+        }
 
         var result = new Salvager(source, keysOnly, allowStale, bumpRevision, this)
                 .writeTo(outputDir, outputWalDir, this::newMembers);
@@ -122,9 +127,10 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
             // The temporary directory is deleted if it exists.
             if (real(output).startsWith(old)
                     || old.startsWith(
-                            real(DataDirBuilder.tempPath(output.toAbsolutePath().normalize()))))
+                            real(DataDirBuilder.tempPath(output.toAbsolutePath().normalize())))) {
                 throw CommandException.error(
                         "creating " + output + " would modify " + old + ": choose another directory");
+            }
         }
     }
 
@@ -139,20 +145,22 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
                 .orElse(Member.getDefaultInstance());
         var newName = Objects.requireNonNullElse(name, old.getName());
         var urls = Objects.requireNonNullElse(peerUrls, String.join(",", old.getPeerURLsList()));
-        if (newName.isEmpty() || urls.isEmpty())
+        if (newName.isEmpty() || urls.isEmpty()) {
             throw CommandException.error(
                     "the record of this member is lost: add its --name and --initial-advertise-peer-urls");
+        }
         // The old token is not stored, so the IDs could not be computed again.
         if (owner != null
                 && members.equals(List.of(old))
                 && name == null
                 && peerUrls == null
                 && initialCluster == null
-                && token == null)
+                && token == null) {
             return new InitialMembers(
                     old.getID(),
                     owner.clusterId(),
                     List.of(old.toBuilder().clearClientURLs().build()));
+        }
         var alone = newName + "=" + urls.replace(",", "," + newName + "=");
         return InitialMembers.of(
                 newName,
@@ -179,9 +187,11 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
     }
 
     private void printKey(String state, ByteString key) {
-        if (format().equals("json"))
+        if (format().equals("json")) {
             print("{\"state\":\"" + state + "\",\"key\":\""
                     + Base64.getEncoder().encodeToString(key.toByteArray()) + "\"}\n");
-        else print(state + " " + TextFormat.escapeBytes(key) + "\n");
+        } else {
+            print(state + " " + TextFormat.escapeBytes(key) + "\n");
+        }
     }
 }

@@ -26,10 +26,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Applies the entries of a WAL to a store with lost values, and tracks the keys for which that may give another result than on the member.
+ * Applies the entries of a WAL to a store with lost values, and tracks the keys for which that may give another result
+ * than on the member.
  *
- * <p>An entry whose outcome depends on a lost value is skipped. From then on the revisions may differ from the member's, so the keys of
- * every later conditional write are <i>uncertain</i> too. An unconditional put makes a key certain again.
+ * <p>An entry whose outcome depends on a lost value is skipped. From then on the revisions may differ from the
+ * member's, so the keys of every later conditional write are <i>uncertain</i> too. An unconditional put makes a key
+ * certain again.
  */
 final class SalvagedState {
     private final BufferedBackend backend;
@@ -68,11 +70,13 @@ final class SalvagedState {
             return;
         }
         var written = machine.apply(entry).events();
-        if (diverged && command.getPutOptions().getSequential() && written != null)
+        if (diverged && command.getPutOptions().getSequential() && written != null) {
             written.events().forEach(event -> uncertain.add(event.getKv().getKey()));
-        else if (diverged && written == null && command.hasPut()) addUncertain(command); // its lease may be lost
-        else if (command.hasPut() && !command.getPut().getIgnoreValue())
+        } else if (diverged && written == null && command.hasPut()) {
+            addUncertain(command); // its lease may be lost
+        } else if (command.hasPut() && !command.getPut().getIgnoreValue()) {
             uncertain.remove(command.getPut().getKey());
+        }
         flushIfFull();
     }
 
@@ -112,7 +116,9 @@ final class SalvagedState {
     private boolean comparesLostValue(TxnRequest txn) {
         for (var compare : txn.getCompareList()) {
             if (compare.getTarget() == Compare.CompareTarget.VALUE
-                    && hasLostValue(compare.getKey(), compare.getRangeEnd(), state.appliedRevision())) return true;
+                    && hasLostValue(compare.getKey(), compare.getRangeEnd(), state.appliedRevision())) {
+                return true;
+            }
         }
         return Iterables.any(bothBranches(txn), op -> comparesLostValue(op.getRequestTxn()));
     }
@@ -124,8 +130,9 @@ final class SalvagedState {
         if (command.hasTxn()) op.setRequestTxn(command.getTxn());
         addUncertain(op.build());
         if (!command.hasUndo()) return;
-        for (var keys = keys(command.getUndo().getKey(), command.getUndo().getRangeEnd()); keys.next(); )
+        for (var keys = keys(command.getUndo().getKey(), command.getUndo().getRangeEnd()); keys.next(); ) {
             uncertain.add(ByteString.copyFrom(keys.key()));
+        }
     }
 
     private void addUncertain(RequestOp op) {
@@ -146,7 +153,10 @@ final class SalvagedState {
         return state.store().index().keys(KeyRange.of(key, end)).ascending();
     }
 
-    /** Deletes the keys whose current value is lost, reports them and the uncertain ones, and flushes the store in at least this term. */
+    /**
+     * Deletes the keys whose current value is lost, reports them and the uncertain ones, and flushes the store in at
+     * least this term.
+     */
     void finish(long term, Salvager.Report report) throws IOException {
         applyNoOp(Math.max(1, Math.max(term, state.appliedTerm())));
         LogReplayer.flush(machine);

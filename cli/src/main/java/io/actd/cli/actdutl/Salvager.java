@@ -25,12 +25,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a member of a new cluster from what is intact in a data directory, which it only reads. It uses the first of these that exists:
+ * Creates a member of a new cluster from what is intact in a data directory, which it only reads. It uses the first of
+ * these that exists:
  *
  * <ol>
- * <li>A WAL that is complete from its first entry, which rebuilds everything.
- * <li>The main database, the revisions up to its watermark, and the entries after its applied index.
- * <li>Only the revisions. Without the applied index, no entry can be applied.
+ *   <li>A WAL that is complete from its first entry, which rebuilds everything.
+ *   <li>The main database, the revisions up to its watermark, and the entries after its applied index.
+ *   <li>Only the revisions. Without the applied index, no entry can be applied.
  * </ol>
  *
  * @param keysOnly whether the user accepts the third case
@@ -81,8 +82,9 @@ record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long
                 var state = salvaged.state();
                 var members = chooser.choose(state.members().all(), wal.owner());
                 salvaged.finish(wal.currentTerm(), report);
-                for (var alarm : state.alarms().active(AlarmType.CORRUPT))
+                for (var alarm : state.alarms().active(AlarmType.CORRUPT)) {
                     store.removeIf(Bucket.ALARM, key -> Arrays.equals(key, alarm.toByteArray()));
+                }
                 long revision = new NewMember(members, bumpRevision)
                         .finish(
                                 target,
@@ -98,16 +100,19 @@ record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long
 
     private SalvagedState fill(StoreBuilder store, @Nullable DamagedStore old, @Nullable Backend main, DamagedWal wal)
             throws IOException {
-        if (wal.lastIndex() > 0 && wal.hasDamagedEnd())
+        if (wal.lastIndex() > 0 && wal.hasDamagedEnd()) {
             report.onWarning("the WAL ends abruptly after entry " + wal.lastIndex()
                     + ". Unless a crash caused that, the last writes may be lost, and their keys are unknown");
+        }
         long applied = main == null ? 0 : ConsistentIndex.read(main).index();
         var copier = new RevisionCopier(store);
-        if (wal.isCompleteAfter(0) && wal.lastIndex() >= applied)
+        if (wal.isCompleteAfter(0) && wal.lastIndex() >= applied) {
             return replay(new SalvagedState(store, copier), old, wal);
-        if (old == null)
+        }
+        if (old == null) {
             throw CommandException.error(
                     source.dataDir() + " has neither a store nor a complete WAL: restore a backup");
+        }
 
         var watermark = main == null ? null : SplitBackend.Watermark.read(main);
         var revisions = old.openRevisions(watermark != null && watermark.stored() ? watermark.newest() : null);
@@ -119,9 +124,10 @@ record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long
             var scheduled = main.get(Bucket.META, SplitBackend.COMPACTION);
             long accepted = scheduled == null ? 0 : RevisionKeys.main(scheduled);
             if (compacted <= Math.max(accepted, RevisionCopier.revisionOf(watermark.newest()))) {
-                if (!wal.isCompleteAfter(applied))
+                if (!wal.isCompleteAfter(applied)) {
                     acceptStale("the WAL in " + source.wal() + " is missing or damaged, and the store ends at entry "
                             + applied + ". Later changes of keys, leases, users and roles may be lost");
+                }
                 copier.copy(old, revisions, watermark.newest(), Math.max(compacted, accepted));
                 acceptUnnamed(copier);
                 copyMain(main, store);
@@ -146,35 +152,43 @@ record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long
         store.removeIf(Bucket.META, key -> RecordCodec.text(key).equals("actd_corrupt"));
     }
 
-    /** Includes the entries that are not marked as committed, because the commit index is saved after a write is acknowledged. */
+    /**
+     * Includes the entries that are not marked as committed, because the commit index is saved after a write is
+     * acknowledged.
+     */
     private SalvagedState replay(SalvagedState salvaged, @Nullable DamagedStore old, DamagedWal wal)
             throws IOException {
         wal.forEachAfter(salvaged.state().appliedIndex(), salvaged::apply);
         long revision = salvaged.state().appliedRevision();
-        if (old != null && RevisionCopier.readCheckpoint(old, change -> {}) > revision)
+        if (old != null && RevisionCopier.readCheckpoint(old, change -> {}) > revision) {
             acceptStale("the changes of keys, leases, users and roles after revision " + revision + " are lost");
+        }
         return salvaged;
     }
 
     private void acceptKeysOnly(DamagedStore old, DamagedWal wal) throws IOException {
         var loss = "the main database in " + old.directory + " is damaged, and the WAL cannot rebuild it";
-        if (source.stores().size() > 1)
+        if (source.stores().size() > 1) {
             throw CommandException.error(
                     loss + ". It is unknown which of the stores beside it is complete: restore a backup");
+        }
         loss += ". All users, roles, quotas and the TTLs of leases are lost";
-        if (!keysOnly)
+        if (!keysOnly) {
             throw CommandException.error(
                     loss + ". Restore a backup, or add --keys-only to continue with authentication turned off");
+        }
         report.onWarning(loss + ". Authentication is turned off. Each lease that has keys gets a TTL of "
                 + NEW_LEASE_SECONDS + " seconds");
-        if (!wal.isCompleteAfter(wal.snapshotIndex()))
+        if (!wal.isCompleteAfter(wal.snapshotIndex())) {
             acceptStale("the WAL in " + source.wal() + " is missing or damaged, so the last writes may be lost");
+        }
     }
 
     private void acceptUnnamed(RevisionCopier copier) {
-        if (copier.unnamedRevision() > 0)
+        if (copier.unnamedRevision() > 0) {
             acceptStale("changes up to revision " + copier.unnamedRevision()
                     + " are lost, and no checkpoint names their keys");
+        }
     }
 
     private void acceptStale(String loss) {

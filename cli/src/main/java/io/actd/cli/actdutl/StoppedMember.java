@@ -35,18 +35,23 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
         return DamagedFiles.list(dataDir.resolve("member").resolve("snap"), "db(-[0-9a-f]{16})?");
     }
 
-    /** Fails if the member is running, and otherwise keeps it from opening its store until the result is closed. Writes nothing. */
+    /**
+     * Fails if the member is running, and otherwise keeps it from opening its store until the result is closed. Writes
+     * nothing.
+     */
     Closeable lock() throws IOException {
         requireNotEtcd();
         var files = new ArrayList<>(DamagedWal.segments(wal()));
-        if (files.isEmpty() && stores().isEmpty())
+        if (files.isEmpty() && stores().isEmpty()) {
             throw CommandException.error(dataDir + " is not an actd data directory");
+        }
         for (var store : stores()) files.addAll(DamagedFiles.list(store, "LOCK"));
         var locks = Closer.create();
         try {
             for (var file : files) {
-                if (!tryLock(locks.register(FileChannel.open(file))))
+                if (!tryLock(locks.register(FileChannel.open(file)))) {
                     throw CommandException.error("the member of " + dataDir + " is running: stop it first");
+                }
             }
             return locks;
         } catch (IOException | RuntimeException e) {

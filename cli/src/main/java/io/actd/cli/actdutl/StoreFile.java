@@ -106,8 +106,9 @@ public record StoreFile(Path path, BoltFile file) implements Closeable {
                                     : RevisionRecords.isValidMeta(key, value);
                         default -> true;
                     };
-            if (!valid)
+            if (!valid) {
                 throw CommandException.error(path + " is corrupt: bucket \"" + bucket + "\" has a malformed record");
+            }
             records.accept(key, value);
         });
     }

@@ -9,7 +9,8 @@
  *   export             data directory of actd   ──▶ of etcd      the same
  * </pre>
  *
- * Each command copies a store record by record, and writes a WAL that continues after it ({@link io.actd.cli.actdutl.DataDirBuilder}).
+ * Each command copies a store record by record, and writes a WAL that continues after it
+ * ({@link io.actd.cli.actdutl.DataDirBuilder}).
  */
 @NullMarked
 package io.actd.cli.actdutl;

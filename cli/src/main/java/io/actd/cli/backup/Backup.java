@@ -35,8 +35,8 @@ public sealed interface Backup extends Closeable permits BackupDirectory, Backup
     long bytes(Path file) throws IOException;
 
     /**
-     * Returns the local path of a file that {@link #series} has listed. A snapshot remains there at least until the next
-     * snapshot is fetched, and a change file until the next change file is.
+     * Returns the local path of a file that {@link #series} has listed. A snapshot remains there at least until the
+     * next snapshot is fetched, and a change file until the next change file is.
      */
     Path fetch(Path file) throws IOException;
 }

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A backup in an object store, with the same names as in a directory. The paths of its files are relative to the prefix.
- * Files are downloaded when they are needed, and deleted on closing or when the JVM exits. Not thread-safe.
+ * A backup in an object store, with the same names as in a directory. The paths of its files are relative to the
+ * prefix. Files are downloaded when they are needed, and deleted on closing or when the JVM exits. Not thread-safe.
  */
 public final class BackupBucket implements Backup {
     /** For snapshots, and again for change files. A verification reads most files several times. */

@@ -57,9 +57,9 @@ public record BackupDirectory(Path path) implements Backup {
     @Override
     public List<BackupSeries> series() throws IOException {
         if (Files.isRegularFile(path)) {
-            throw CommandException.error(
-                    path + " is a file: pass the directory that \"backup run\" writes to."
-                            + " To read a single snapshot, restore it with \"actdutl snapshot restore\" and start a member on it");
+            throw CommandException.error(path + " is a file: pass the directory that \"backup run\" writes to."
+                    + " To read a single snapshot, restore it with \"actdutl"
+                    + " snapshot restore\" and start a member on it");
         }
         if (!Files.isDirectory(path)) throw CommandException.error(path + ": no such directory");
         var all = new ArrayList<BackupSeries>();
@@ -138,8 +138,9 @@ public record BackupDirectory(Path path) implements Backup {
         var time = now.truncatedTo(ChronoUnit.SECONDS);
         var earlier = parse(series.backup(), series.directory(), list(series.directory()))
                 .changes();
-        if (!earlier.isEmpty() && earlier.getLast().time().isAfter(time))
+        if (!earlier.isEmpty() && earlier.getLast().time().isAfter(time)) {
             time = earlier.getLast().time();
+        }
         var same = "-r" + firstRevision + ".changes";
         // If the server failed immediately, a file without changes already has this name.
         while (Files.exists(series.directory().resolve(TIME.format(time) + same))) time = time.plusSeconds(1);

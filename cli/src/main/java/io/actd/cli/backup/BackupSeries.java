@@ -20,7 +20,10 @@ public record BackupSeries(
         return directory.getFileName().toString();
     }
 
-    /** Returns when the last change file began. Without one, it is the time of the last snapshot, or else the start time. */
+    /**
+     * Returns when the last change file began. Without one, it is the time of the last snapshot, or else the start
+     * time.
+     */
     public Instant lastFileTime() {
         if (!changes.isEmpty()) return changes.getLast().time();
         return snapshots.isEmpty() ? startTime : snapshots.getLast().time();
@@ -49,12 +52,17 @@ public record BackupSeries(
         return new SeriesReader(backup, filesAfter(snapshot), snapshot.revision());
     }
 
-    /** Returns the files that may have what a snapshot lacks. The time matters because not every log entry has a revision. */
+    /**
+     * Returns the files that may have what a snapshot lacks. The time matters because not every log entry has a
+     * revision.
+     */
     List<ChangeFile> filesAfter(SavedSnapshot snapshot) {
         int from = 0;
         while (from + 1 < changes.size()
                 && changes.get(from + 1).firstRevision() <= snapshot.revision() + 1
-                && changes.get(from + 1).time().isBefore(snapshot.time())) from++;
+                && changes.get(from + 1).time().isBefore(snapshot.time())) {
+            from++;
+        }
         return changes.subList(from, changes.size());
     }
 

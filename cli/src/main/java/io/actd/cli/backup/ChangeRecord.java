@@ -42,8 +42,9 @@ public record ChangeRecord(long millis, Message message) {
     private static ReadLogResponse requireValidIds(ReadLogResponse page) throws InvalidProtocolBufferException {
         if (page.getAfterIndex() < 0
                 || AppliedLog.lastIndex(page) < 0
-                || page.getEntriesList().stream().anyMatch(entry -> entry.getTerm() <= 0))
+                || page.getEntriesList().stream().anyMatch(entry -> entry.getTerm() <= 0)) {
             throw new InvalidProtocolBufferException("a log entry has an invalid term or index");
+        }
         return page;
     }
 }

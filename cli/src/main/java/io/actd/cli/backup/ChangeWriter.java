@@ -34,9 +34,7 @@ public final class ChangeWriter implements AutoCloseable {
         this.bytes = bytes;
     }
 
-    /**
-     * @param file an unfinished file
-     */
+    /** @param file an unfinished file */
     static ChangeWriter create(ChangeFile file) throws IOException {
         var writer =
                 new ChangeWriter(file, FileChannel.open(file.path(), NEW, Platform.ownerOnlyFile()), new CRC32C(), 0);

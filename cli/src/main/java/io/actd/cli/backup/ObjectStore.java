@@ -35,9 +35,10 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * The objects under one prefix of an S3 bucket; names are relative to the prefix. This is the only class that uses the AWS
- * SDK. It avoids what S3 servers implement differently: trailing checksums, the order of listings, {@code start-after} and
- * conditional writes. Each request has a timeout, and the SDK retries it a few times. Thread-safe.
+ * The objects under one prefix of an S3 bucket; names are relative to the prefix. This is the only class that uses the
+ * AWS SDK. It avoids what S3 servers implement differently: trailing checksums, the order of listings,
+ * {@code start-after} and conditional writes. Each request has a timeout, and the SDK retries it a few times.
+ * Thread-safe.
  */
 final class ObjectStore implements AutoCloseable {
     static final int PART_BYTES = 8 << 20;
@@ -137,7 +138,10 @@ final class ObjectStore implements AutoCloseable {
         }
     }
 
-    /** Creates or replaces an object, with one part in memory at a time. After a failure the object may exist nevertheless. */
+    /**
+     * Creates or replaces an object, with one part in memory at a time. After a failure the object may exist
+     * nevertheless.
+     */
     void upload(String name, ByteSource content) throws IOException {
         long bytes = content.size();
         if (bytes > PART_BYTES) {
@@ -252,8 +256,9 @@ final class ObjectStore implements AutoCloseable {
             var text = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
             if (failure.getCause() instanceof URISyntaxException
                     || text.contains("URI scheme of endpointOverride")
-                    || text.contains("Protocol must be"))
+                    || text.contains("Protocol must be")) {
                 return "the endpoint must be a URL such as https://HOST:PORT; check AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL and the profile";
+            }
             return text.startsWith("Unable to load credentials")
                     ? "no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use a profile or a role\n"
                             + text

@@ -129,7 +129,9 @@ public record RestorePoint(
             if (time != null
                     && each.revision() <= revision
                     && !each.time().plusSeconds(1).isAfter(time)
-                    && series.hasChangesSince(each)) snapshot = each;
+                    && series.hasChangesSince(each)) {
+                snapshot = each;
+            }
         }
         boolean restorable = snapshot.revision() == revision
                 || (series.hasChangesSince(snapshot) && revision <= series.lastRevision());
@@ -161,8 +163,9 @@ public record RestorePoint(
                     + ": pass the revision of one, which \"backup list " + series.backup() + "\" shows");
         }
         // The name of a file has whole seconds, so the file may have been created just after that time.
-        while (files.size() > 1 && beginsAfter(series, files.getLast(), time))
+        while (files.size() > 1 && beginsAfter(series, files.getLast(), time)) {
             files = files.subList(0, files.size() - 1);
+        }
         long revision = files.getLast().firstRevision() - 1;
         long lastMillis = 0;
         try (var reader = new SeriesReader(series.backup(), files.getLast())) {

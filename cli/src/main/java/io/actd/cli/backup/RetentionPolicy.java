@@ -40,8 +40,8 @@ public record RetentionPolicy(int hours, int days, int weeks) {
     }
 
     /**
-     * The files that may be deleted, in an order that leaves a valid backup after each deletion. The last snapshot and the
-     * changes since then are always kept.
+     * The files that may be deleted, in an order that leaves a valid backup after each deletion. The last snapshot and
+     * the changes since then are always kept.
      */
     public List<Path> expiredFiles(List<BackupSeries> all, Instant now) {
         var from = now.minus(Duration.ofHours(hours));

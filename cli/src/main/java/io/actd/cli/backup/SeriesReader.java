@@ -73,8 +73,9 @@ public final class SeriesReader implements AutoCloseable {
 
     /** Throws if log entries are missing between this index and the page. */
     public static void requireNoGap(long index, ReadLogResponse page) throws IOException {
-        if (page.getAfterIndex() > index)
+        if (page.getAfterIndex() > index) {
             throw new IOException("log entries " + (index + 1) + " to " + page.getAfterIndex() + " are missing");
+        }
     }
 
     /** Returns the last page of the log that was read, or null. */
@@ -83,8 +84,8 @@ public final class SeriesReader implements AutoCloseable {
     }
 
     /**
-     * Whether the last record shows that the backup had every entry when it was saved. An empty page does, unless it only says
-     * where a file begins.
+     * Whether the last record shows that the backup had every entry when it was saved. An empty page does, unless it
+     * only says where a file begins.
      */
     public boolean isUpToDate() {
         return recordsOfFile > 1 && message() instanceof ReadLogResponse page && page.getEntriesCount() == 0;

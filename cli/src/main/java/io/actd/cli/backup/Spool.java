@@ -25,12 +25,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A local backup directory whose finished files are moved to a bucket. Of the uploaded files it keeps the last change file,
- * and an empty file with the name of the last snapshot, so that a recorder can resume while the bucket is unreachable.
+ * A local backup directory whose finished files are moved to a bucket. Of the uploaded files it keeps the last change
+ * file, and an empty file with the name of the last snapshot, so that a recorder can resume while the bucket is
+ * unreachable.
  *
- * <p>The object {@code writer} holds the cluster ID and a random ID of the spool that may write. A new spool replaces it, and
- * then looks where the backup ends. The previous spool reads it before each upload, so it adds at most the uploads that it has
- * begun. Those overlap with the files of the new spool, and readers skip repeated changes.
+ * <p>The object {@code writer} holds the cluster ID and a random ID of the spool that may write. A new spool replaces
+ * it, and then looks where the backup ends. The previous spool reads it before each upload, so it adds at most the
+ * uploads that it has begun. Those overlap with the files of the new spool, and readers skip repeated changes.
  *
  * <p>One thread may upload change files while another uploads snapshots and deletes.
  */
@@ -92,8 +93,9 @@ public final class Spool implements Closeable {
         var writer = (cluster + " " + UUID.randomUUID() + "\n").getBytes(StandardCharsets.UTF_8);
         store.upload(WRITER, ByteSource.wrap(writer));
         store.abortUploads("", BackupDirectory::isFileOfSeries);
-        for (var left : directory.series())
+        for (var left : directory.series()) {
             MoreFiles.deleteRecursively(left.directory(), RecursiveDeleteOption.ALLOW_INSECURE);
+        }
         var all = bucket.series();
         if (!all.isEmpty()) copyEnd(all.getLast());
         var part = Files.write(writerFile.resolveSibling(WRITER + ChangeFile.PART), writer);
@@ -112,9 +114,10 @@ public final class Spool implements Closeable {
             BackupDirectory.sync(copy);
             uploadedBefore.add(copy);
         }
-        if (!series.snapshots().isEmpty())
+        if (!series.snapshots().isEmpty()) {
             Files.createFile(
                     directory.path().resolve(series.snapshots().getLast().path()));
+        }
         BackupDirectory.sync(local);
     }
 
@@ -175,7 +178,9 @@ public final class Spool implements Closeable {
         }
     }
 
-    /** Deletes the expired files from the bucket, one by one, because a batch has no order. Throws like {@link #upload}. */
+    /**
+     * Deletes the expired files from the bucket, one by one, because a batch has no order. Throws like {@link #upload}.
+     */
     public void deleteExpired(RetentionPolicy retention) throws IOException {
         var all = bucket.series();
         if (all.isEmpty() || all.getLast().snapshots().isEmpty()) return; // the previous series is still needed

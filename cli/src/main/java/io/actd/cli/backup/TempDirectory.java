@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A directory that only its owner can read. It is created on first use, and deleted on closing or when the JVM exits. */
+/**
+ * A directory that only its owner can read. It is created on first use, and deleted on closing or when the JVM exits.
+ */
 public final class TempDirectory implements AutoCloseable {
     private final Path parent;
     private final Thread cleanup = new Thread(this::delete);

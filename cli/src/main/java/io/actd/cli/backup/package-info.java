@@ -1,6 +1,7 @@
 /**
  * Writes, finds and reads the files of {@code actdctl backup run}. They are in a directory, or under the same names in
- * a bucket, which they reach through a {@link io.actd.cli.backup.Spool}. This package uses neither members nor their stores.
+ * a bucket, which they reach through a {@link io.actd.cli.backup.Spool}. This package uses neither members nor their
+ * stores.
  *
  * <pre>
  *   DIR/lock                                    locked by the process that writes
@@ -15,13 +16,13 @@
  *   end     = 0:u32 0:u8 millis:u64 crc:u32     always the last record
  * </pre>
  *
- * <p>Numbers are big endian. {@code bytes} is the length of the message. {@code millis} is the time at which it was received,
- * since the epoch, and never decreases. {@code crc} is the CRC-32C of the file up to here, without the other checksums, so it also
- * shows that a record is missing.
+ * <p>Numbers are big endian. {@code bytes} is the length of the message. {@code millis} is the time at which it was
+ * received, since the epoch, and never decreases. {@code crc} is the CRC-32C of the file up to here, without the other
+ * checksums, so it also shows that a record is missing.
  *
- * <p>The messages are responses of the server. Type 4 is a {@code ReadLogResponse}, a page of the log. Each file begins with an
- * empty page that says where its entries begin. Type 2 is the {@code HashKVResponse} for the revision of a snapshot.
- * The types 1 and 3 are reserved.
+ * <p>The messages are responses of the server. Type 4 is a {@code ReadLogResponse}, a page of the log. Each file begins
+ * with an empty page that says where its entries begin. Type 2 is the {@code HashKVResponse} for the revision of a
+ * snapshot. The types 1 and 3 are reserved.
  */
 @NullMarked
 package io.actd.cli.backup;

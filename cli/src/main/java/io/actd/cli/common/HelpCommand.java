@@ -16,9 +16,10 @@ public final class HelpCommand extends LocalCommand {
         var line = root().commandLine();
         for (var name : path) {
             var next = line.getSubcommands().get(name);
-            if (next == null)
+            if (next == null) {
                 throw CommandException.error("unknown command \"" + name + "\""
                         + Suggestions.text(name, line.getSubcommands().keySet()));
+            }
             line = next;
         }
         line.usage(line.getOut());

@@ -16,8 +16,9 @@ public final class ManCommand extends LocalCommand {
         page.append(".TH ").append(root.name().toUpperCase(Locale.ROOT)).append(" 1\n.SH NAME\n");
         page.append(text(root.name() + " - " + usage[0])).append(".SH SYNOPSIS\n.B ");
         page.append(text(root.name() + " COMMAND [FLAGS] [ARGUMENTS]"));
-        if (usage.length > 1)
+        if (usage.length > 1) {
             paragraphs(page.append(".SH DESCRIPTION\n"), List.of(usage).subList(1, usage.length));
+        }
         options(page.append(".SH FLAGS OF ALL COMMANDS\n"), root);
         page.append(".SH COMMANDS\n");
         commands(page, root, "");
@@ -29,8 +30,9 @@ public final class ManCommand extends LocalCommand {
             var command = line.getCommandSpec();
             if (command.usageMessage().hidden()) return;
             page.append(".SS ").append(text(path + name));
-            for (var usage : Synopsis.lines(command))
+            for (var usage : Synopsis.lines(command)) {
                 page.append(".B ").append(text(usage)).append(".PP\n");
+            }
             paragraphs(page, List.of(command.usageMessage().description()));
             options(page, command);
             var footer = command.usageMessage().footer();

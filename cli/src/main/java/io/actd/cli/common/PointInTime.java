@@ -27,8 +27,8 @@ public sealed interface PointInTime {
 
     /**
      * Parses a revision or a time. A time of day means its latest occurrence up to {@code now}, whose zone is the
-     * default. A duration such as {@code 5m}, {@code 1h30m} or {@code 2d} means that long before {@code now}; a day has 24 hours. A
-     * number without a unit is always a revision.
+     * default. A duration such as {@code 5m}, {@code 1h30m} or {@code 2d} means that long before {@code now}; a day has
+     * 24 hours. A number without a unit is always a revision.
      *
      * @throws CommandException if the text has none of the {@link #FORMS}
      */

@@ -9,8 +9,8 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * Writes usage lines such as {@code actdctl get [FLAGS] KEY [END]}. The help lists the flags below them.
  *
- * <p>The arguments are the labels of the command's positional parameters. A command that parses its arguments itself names them in
- * {@code customSynopsis}, with one element for each form, and without the name of the command.
+ * <p>The arguments are the labels of the command's positional parameters. A command that parses its arguments itself
+ * names them in {@code customSynopsis}, with one element for each form, and without the name of the command.
  */
 final class Synopsis extends Help {
     Synopsis(CommandSpec command, ColorScheme colors) {

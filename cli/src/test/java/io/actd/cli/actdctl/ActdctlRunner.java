@@ -22,8 +22,9 @@ record ActdctlRunner(String endpoint) {
     Map<String, String> environment(String... args) {
         var variables = new HashMap<String, String>();
         if (!endpoint.isEmpty()) variables.put("ETCDCTL_ENDPOINTS", endpoint);
-        if (Stream.of(args).noneMatch(arg -> arg.startsWith("--command-timeout")))
+        if (Stream.of(args).noneMatch(arg -> arg.startsWith("--command-timeout"))) {
             variables.put("ETCDCTL_COMMAND_TIMEOUT", "60s");
+        }
         return variables;
     }
 

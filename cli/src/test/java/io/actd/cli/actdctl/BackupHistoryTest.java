@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code history}, {@code changes}, {@code diff} and {@code undo} with {@code --backup}, after the cluster has compacted. */
+/**
+ * {@code history}, {@code changes}, {@code diff} and {@code undo} with {@code --backup}, after the cluster has
+ * compacted.
+ */
 @Tag("slow")
 class BackupHistoryTest {
     private static Actd server;
@@ -110,8 +113,9 @@ class BackupHistoryTest {
             compact();
             backup.awaitSaved();
 
-            for (int i = 0; i < queries.size(); i++)
+            for (int i = 0; i < queries.size(); i++) {
                 assertEquals(expected.get(i), run(queries.get(i) + saved()), queries.get(i));
+            }
             assertEquals(
                     "DELETE \"s/b\" \"1\"\nDELETE \"s/a\" \"2\"\n",
                     expected.get(7).replaceAll("(?m)^\\S+ \\S+ ", ""));
@@ -176,11 +180,14 @@ class BackupHistoryTest {
         var ended = run("lease grant 600").split(" ")[1];
         String time;
         try (var backup = record(Duration.ZERO)) {
-            for (var line : List.of("u/a 1", "u/b 1 --lease " + kept, "u/lock 1 --lease " + ended, "u/same 1", "v/a 1"))
+            for (var line :
+                    List.of("u/a 1", "u/b 1 --lease " + kept, "u/lock 1 --lease " + ended, "u/same 1", "v/a 1")) {
                 run("put " + line);
+            }
             time = betweenWrites();
-            for (var line : List.of("put u/a 2", "del u/b", "lease revoke " + ended, "put u/new 1", "del v/a"))
+            for (var line : List.of("put u/a 2", "del u/b", "lease revoke " + ended, "put u/new 1", "del v/a")) {
                 run(line);
+            }
             var onServer = run("undo u/ --dry-run --to " + time);
             compact();
             backup.awaitSaved();
@@ -223,8 +230,9 @@ class BackupHistoryTest {
 
         var stopped = tool.runWith(answer, undo.split(" "));
 
-        for (var text : List.of("Stopped at step 2 of 4", "128 of 302 keys", "\"m/300\" has changed", " --series 20"))
+        for (var text : List.of("Stopped at step 2 of 4", "128 of 302 keys", "\"m/300\" has changed", " --series 20")) {
             assertTrue(stopped.err().contains(text), stopped.err());
+        }
         assertEquals("m/300\nmeanwhile\n", run("get m/228 m/z"));
         assertTrue(run(undo + " -y").endsWith("173 created, 1 updated, 0 deleted\n"));
         assertEquals(original, run("get m/ --prefix"));
@@ -257,13 +265,14 @@ class BackupHistoryTest {
                 run("put g/other " + i);
                 backup.awaitSaved();
             }
-            if (i == 1)
+            if (i == 1) {
                 lost = new BackupDirectory(directory.resolve("backup"))
                         .series()
                         .getLast()
                         .changes()
                         .getLast()
                         .path();
+            }
         }
         Files.delete(lost);
 
@@ -304,7 +313,8 @@ class BackupHistoryTest {
     @Test
     void locationWithoutABackup_isAnErrorThatSaysSo() throws Exception {
         assertFails("changes --backup " + Files.createFile(directory.resolve("snapshot.db")), "is a file");
-        for (var line : List.of("changes", "diff --from 1h", "diff --from 2"))
+        for (var line : List.of("changes", "diff --from 1h", "diff --from 2")) {
             assertFails(line + " --backup " + directory, "there is no backup in");
+        }
     }
 }

@@ -54,8 +54,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Produces each incident that doctor knows in real members, runs the advised commands, and checks that they help. Where the advice is
- * in prose, or its command would change the machine, the test removes the cause itself.
+ * Produces each incident that doctor knows in real members, runs the advised commands, and checks that they help. Where
+ * the advice is in prose, or its command would change the machine, the test removes the cause itself.
  */
 @Tag("slow")
 class DoctorTest {

@@ -134,8 +134,9 @@ class ReconnectTest {
         var recorder = new AtomicReference<BackupRecorder>();
         recorder.set(new BackupRecorder(
                 settings(start(), "root"), new BackupDestination.Local(directory, null), Duration.ZERO, line -> {
-                    if (line.equals(NO_LEADER.getDescription() + "; retrying"))
+                    if (line.equals(NO_LEADER.getDescription() + "; retrying")) {
                         recorder.get().stop();
+                    }
                 }));
         assertDoesNotThrow(recorder.get()::run);
     }

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * Follows the recovery guides in docs/operations. The commands are read from their Markdown, and only their addresses and paths are
- * replaced. A test does itself what a guide says in prose, and fails if it has left out a command.
+ * Follows the recovery guides in docs/operations. The commands are read from their Markdown, and only their addresses
+ * and paths are replaced. A test does itself what a guide says in prose, and fails if it has left out a command.
  */
 @Tag("slow")
 class RecoveryGuidesTest {
@@ -129,8 +129,9 @@ class RecoveryGuidesTest {
     private void assertRecovered() {
         cluster.running().forEach(TestCluster.Host::member);
         awaitStatus("Healthy", "3 of 3 voters");
-        for (var host : cluster.running())
+        for (var host : cluster.running()) {
             assertEquals("color\nred\n", cluster.retry("get color --endpoints " + host.clientUrl));
+        }
         cluster.retry("put color green");
         for (var guide : guides) assertEquals(List.of(), guide.commands, "commands that were not run");
     }
@@ -164,7 +165,9 @@ class RecoveryGuidesTest {
         host.member();
         host.flags.remove("force-new-cluster");
         var moveAside = guide.next("mv ");
-        for (int i = 1; i <= members.size(); i++) if (i != survivor) run(moveAside, i);
+        for (int i = 1; i <= members.size(); i++) {
+            if (i != survivor) run(moveAside, i);
+        }
     }
 
     /** The guide adds m4. */

@@ -32,7 +32,10 @@ class RestoredExtensionsTest {
 
     private final long nowMillis = System.currentTimeMillis();
 
-    /** Grants a lease and puts a key, both with a TTL of one second and the same request IDs. Returns the lease and the revision. */
+    /**
+     * Grants a lease and puts a key, both with a TTL of one second and the same request IDs. Returns the lease and the
+     * revision.
+     */
     private List<String> writeOnce(String endpoint) throws Exception {
         return List.of(
                 post(endpoint, "/v3/lease/grant", "{\"TTL\": 1}", "ID"),
@@ -131,7 +134,9 @@ class RestoredExtensionsTest {
                         "member add other --learner --peer-urls http://127.0.0.1:1",
                         "role add r",
                         "user add root:pw",
-                        "user grant-role root root")) run(server, line);
+                        "user grant-role root root")) {
+                    run(server, line);
+                }
                 post(
                         endpoint,
                         "/v3/maintenance/alarm",

@@ -244,10 +244,11 @@ class S3BackupTest {
             put();
             return first.task.isDone();
         });
-        for (var replaced : List.of(first, new Run("first")))
+        for (var replaced : List.of(first, new Run("first"))) {
             assertContains(
                     "has taken over",
                     assertThrows(ExecutionException.class, replaced::join).getMessage());
+        }
         second.awaitSpooled();
         second.stop();
         assertRestoresTheSource(1);

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs {@code actdctl top} in a pseudo-terminal of 5 rows and 60 columns, which util-linux's {@code script} provides. */
+/**
+ * Runs {@code actdctl top} in a pseudo-terminal of 5 rows and 60 columns, which util-linux's {@code script} provides.
+ */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class TerminalTest {

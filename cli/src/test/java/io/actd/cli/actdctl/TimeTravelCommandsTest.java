@@ -42,7 +42,9 @@ class TimeTravelCommandsTest {
         return PointInTime.exactText(now);
     }
 
-    /** Writes two keys, then changes one, deletes the other and adds a third. Returns the time between the two steps. */
+    /**
+     * Writes two keys, then changes one, deletes the other and adds a third. Returns the time between the two steps.
+     */
     private static String damage(String prefix) {
         tool.run("put", prefix + "a", "1");
         tool.run("put", prefix + "b", "1");
@@ -181,9 +183,10 @@ class TimeTravelCommandsTest {
                         .exitCode());
         var stopped = tool.run("undo", "large/", "--to", time, "--yes");
         assertEquals(1, stopped.exitCode());
-        for (var text :
-                List.of("It takes 9 steps", "Step 2 of 9: 48 of 160 keys", "Stopped at step 3 of 9", "quota exceeded"))
+        for (var text : List.of(
+                "It takes 9 steps", "Step 2 of 9: 48 of 160 keys", "Stopped at step 3 of 9", "quota exceeded")) {
             assertTrue(stopped.err().contains(text), stopped.err());
+        }
 
         tool.run("quota", "set", "large/", "--max-keys", "140", LONG_TIMEOUT);
         var continued = tool.run("undo", "large/", "--to", time, "--yes");

@@ -104,8 +104,9 @@ class TwoMembersTest {
         var all = viaOne.run("top", "--clients", "--once");
         assertEquals(0, all.exitCode(), all.err());
         for (var row : List.of(
-                "m1 +100% .* address:127.0.0.1", "db +100% .*", "m1 .*ms  address:127.0.0.1 Put k", "db .* Range k"))
+                "m1 +100% .* address:127.0.0.1", "db +100% .*", "m1 .*ms  address:127.0.0.1 Put k", "db .* Range k")) {
             assertTrue(all.out().lines().anyMatch(line -> line.matches(row)), all.out());
+        }
         db.close();
         var rest = viaOne.run("top", "--clients", "--once", "-w", "json");
         assertEquals(1, rest.exitCode());

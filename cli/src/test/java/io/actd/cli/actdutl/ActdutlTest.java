@@ -43,7 +43,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Uses a snapshot of etcd 3.7.1, and compares with the output of its etcdutl. Other tests start servers from such results. */
+/**
+ * Uses a snapshot of etcd 3.7.1, and compares with the output of its etcdutl. Other tests start servers from such
+ * results.
+ */
 class ActdutlTest {
     @TempDir
     Path directory;
@@ -134,8 +137,9 @@ class ActdutlTest {
         var store = directory.resolve("new/member/snap/db");
         try (var backend = BackendFactory.NATIVE.open(store, DataDirBuilder.ENVIRONMENT);
                 var meta = backend.scan(Bucket.META, new byte[0], null)) {
-            while (meta.next())
+            while (meta.next()) {
                 records.put(new String(meta.key(), StandardCharsets.US_ASCII), Arrays.toString(meta.value()));
+            }
         }
         return records;
     }
@@ -217,8 +221,9 @@ class ActdutlTest {
         saveSnapshotAt(ServerVersion.CURRENT, store, AlarmType.NOSPACE, AlarmType.CORRUPT);
         var result = restore();
         assertEquals(0, result.exitCode, result.err);
-        for (var text : List.of("Warning: ", "alarm NOSPACE", "alarm CORRUPT", "actdctl alarm disarm"))
+        for (var text : List.of("Warning: ", "alarm NOSPACE", "alarm CORRUPT", "actdctl alarm disarm")) {
             assertTrue(result.err.contains(text), result.err);
+        }
     }
 
     @Test

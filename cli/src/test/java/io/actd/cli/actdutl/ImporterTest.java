@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Imports directories that etcd 3.4.23 and 3.5.16 have written. {@code testing/old-etcd-fixtures} describes their histories. */
+/**
+ * Imports directories that etcd 3.4.23 and 3.5.16 have written. {@code testing/old-etcd-fixtures} describes their
+ * histories.
+ */
 class ImporterTest {
     @TempDir
     Path directory;

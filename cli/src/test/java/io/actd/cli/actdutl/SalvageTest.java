@@ -360,7 +360,10 @@ class SalvageTest {
         }
     }
 
-    /** Provides a member with tables, logs, blobs, a compaction, a lease, a user and an unapplied entry, whose WAL lacks its first entry. */
+    /**
+     * Provides a member with tables, logs, blobs, a compaction, a lease, a user and an unapplied entry, whose WAL lacks
+     * its first entry.
+     */
     private void copyFixture(String engine) throws Exception {
         var fixture = fixtures.resolve(engine);
         if (!Files.exists(fixture)) {
@@ -369,9 +372,10 @@ class SalvageTest {
             for (int round = 0; round < 3; round++) {
                 append(fixture, commands(round));
                 try (var member = Actd.start(flags(fixture, engine))) {
-                    if (round == 1)
+                    if (round == 1) {
                         assertTrue(call(member, "kv/compaction", "{\"revision\":400,\"physical\":true}")
                                 .has("header"));
+                    }
                 }
             }
             append(fixture, List.of(put("tail", "only in the WAL")));
@@ -435,12 +439,13 @@ class SalvageTest {
         try (var wal = Wal.open(ENVIRONMENT, dataDir.resolve("member/wal"), WalOptions.DEFAULTS)) {
             var log = wal.recovered();
             var entries = new ArrayList<Entry>();
-            for (var command : commands)
+            for (var command : commands) {
                 entries.add(new Entry(
                         log.hardState().currentTerm(),
                         log.lastIndex() + entries.size() + 1,
                         Entry.Type.NORMAL,
                         CommandPayload.of(command.build())));
+            }
             wal.append(new WalBatch(entries, null, null, true));
         }
     }
@@ -474,8 +479,9 @@ class SalvageTest {
                             .ascending();
                     keys.next(); ) {
                 var kv = state.view().store().get(ByteString.copyFrom(keys.key()));
-                if (kv != null)
+                if (kv != null) {
                     actual.put(kv.getKey().toStringUtf8(), kv.getValue().toStringUtf8());
+                }
             }
             assertEquals(authEnabled, state.view().auth().enabled());
             assertNotNull(state.view().leases().find(7));
@@ -509,8 +515,9 @@ class SalvageTest {
 
     private Map<Path, HashCode> checksums() throws IOException {
         var checksums = new TreeMap<Path, HashCode>();
-        for (var file : files(old))
+        for (var file : files(old)) {
             checksums.put(file, MoreFiles.asByteSource(file).hash(Hashing.crc32()));
+        }
         return checksums;
     }
 

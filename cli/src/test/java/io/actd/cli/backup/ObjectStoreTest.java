@@ -121,8 +121,9 @@ class ObjectStoreTest {
 
     @Test
     void malformedUrl_isRejected() {
-        for (var url : List.of("s3://", "s3:///a", "gs://b/a", "s3://b//a", "s3://b/../a", "s3://host:9000/b"))
+        for (var url : List.of("s3://", "s3:///a", "gs://b/a", "s3://b//a", "s3://b/../a", "s3://host:9000/b")) {
             assertThrows(CommandException.class, () -> Backup.open(url, log::add), url);
+        }
     }
 
     @ParameterizedTest

@@ -75,8 +75,9 @@ class RetentionPolicyTest {
 
     @Test
     void malformedPolicy_isRejected() {
-        for (var rules : List.of("24", "24h;7d", "h", "5y", ""))
+        for (var rules : List.of("24", "24h;7d", "h", "5y", "")) {
             assertThrows(CommandException.class, () -> RetentionPolicy.parse(rules));
+        }
     }
 
     @Test

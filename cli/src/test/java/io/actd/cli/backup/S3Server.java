@@ -91,7 +91,9 @@ public final class S3Server implements AutoCloseable {
                       {"name": "r", "credentials": [{"accessKey": "%s", "secretKey": "%s"}], "actions": ["Read", "List"]}]}
                     """.formatted(USER, SECRET, READER, SECRET));
                         yield "weed server -dir=data -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.peers=none -volume.max=100"
-                                + " -master.volumeSizeLimitMB=100 -filer.localSocket=filer.sock -s3 -s3.localSocket=s3.sock"
+                                + " -master.volumeSizeLimitMB=100"
+                                + " -filer.localSocket=filer.sock -s3"
+                                + " -s3.localSocket=s3.sock"
                                 + " -s3.config=users.json -s3.port.iceberg=0 -s3.port=" + port + " -s3.port.grpc="
                                 + Ports.free()
                                 + Stream.of(" -master", " -volume", " -filer")

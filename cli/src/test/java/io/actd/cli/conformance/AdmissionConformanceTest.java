@@ -104,11 +104,12 @@ class AdmissionConformanceTest {
     void everyMethodOfTheProtoFiles_hasAnOperationAndARoute() throws IOException {
         var declared = new ArrayList<String>();
         try (var files = Files.newDirectoryStream(Path.of("../protocol/src/main/proto"), "*.proto")) {
-            for (var file : files)
+            for (var file : files) {
                 Pattern.compile("(?m)^\\s*rpc\\s+(\\w+)")
                         .matcher(Files.readString(file))
                         .results()
                         .forEach(rpc -> declared.add(rpc.group(1)));
+            }
         }
         assertEquals(
                 declared.stream().sorted().toList(),
@@ -198,8 +199,11 @@ class AdmissionConformanceTest {
                     // The applier rejects the commands of managed membership, after all checks of admission.
                     if (outcome.reply.succeeded()
                             || outcome.reply.failedWith(EtcdError.LEARNER_NOT_READY)
-                            || outcome.reply.failedWith(EtcdError.MEMBERSHIP_NOT_MANAGED)) valid.put(each, outcome);
-                    else assertFalse(allValid, "must succeed for root, see Fixture.valueOf: " + outcome);
+                            || outcome.reply.failedWith(EtcdError.MEMBERSHIP_NOT_MANAGED)) {
+                        valid.put(each, outcome);
+                    } else {
+                        assertFalse(allValid, "must succeed for root, see Fixture.valueOf: " + outcome);
+                    }
                 }),
                 () -> Case.checkAll(cases, each -> checkDenied(each, User.ANONYMOUS, valid.containsKey(each))),
                 () -> Case.checkAll(cases, each -> checkDenied(each, User.STRANGER, valid.containsKey(each))),
@@ -214,23 +218,28 @@ class AdmissionConformanceTest {
      */
     private record Outcome(Reply reply, Set<Bucket> changed, boolean grew, long putBytes) {}
 
-    /** Makes a valid call. The cost of a command must cover what it writes, or it would evade the space quota and the heap limit. */
+    /**
+     * Makes a valid call. The cost of a command must cover what it writes, or it would evade the space quota and the
+     * heap limit.
+     */
     private Outcome callWithinCost(Case each) throws Exception {
-        if (!(each.operation() instanceof Command) || each.transport() != Transport.GRPC)
+        if (!(each.operation() instanceof Command) || each.transport() != Transport.GRPC) {
             return call(each, User.ADMIN, AlarmType.NONE);
+        }
         fixture.prepare(AlarmType.NONE);
         var cost = each.operation(fixture).cost(server.state());
         var outcome = call(each, User.ADMIN, AlarmType.NONE);
-        if (outcome.grew)
+        if (outcome.grew) {
             assertTrue(
                     cost.spaceBytes() > outcome.putBytes && cost.heapBytes() > 0,
                     "cost() must include the space and the heap of what the command adds, but it is " + cost + " for "
                             + outcome);
-        else
+        } else {
             assertFalse(
                     each.policy().blockedBy() == BlockedBy.ANY_ALARM
                             && each.policy().audit() == AuditKind.WRITE,
                     "must put a key so that its cost can be checked, see Fixture.valueOf: " + outcome);
+        }
         return outcome;
     }
 
@@ -273,11 +282,12 @@ class AdmissionConformanceTest {
                 || (type == LeaseKeepAlive.class && each.variant().varies("ID"));
         if (FOR_ANYBODY.contains(type) || (user == User.STRANGER && forAnyUser)) return;
         assertFalse(outcome.reply.succeeded(), message);
-        if (valid)
+        if (valid) {
             assertTrue(
                     outcome.reply.failedWith(EtcdError.PERMISSION_DENIED)
                             || outcome.reply.failedWith(EtcdError.USER_EMPTY),
                     message);
+        }
     }
 
     private void checkNoSpace(Case each, Outcome usual) throws Exception {
@@ -294,11 +304,15 @@ class AdmissionConformanceTest {
 
     private static void checkBlocked(boolean blocked, EtcdError error, Outcome outcome, Outcome usual) {
         assertEquals(blocked, outcome.reply.failedWith(error), "blocked by " + error + ": " + outcome);
-        if (!blocked)
+        if (!blocked) {
             assertEquals(usual.reply.succeeded(), outcome.reply.succeeded(), "during " + error + ": " + outcome);
+        }
     }
 
-    /** A line does not name its kind. Each run records the kinds whose number has one bit set, so together they identify it. */
+    /**
+     * A line does not name its kind. Each run records the kinds whose number has one bit set, so together they identify
+     * it.
+     */
     @ParameterizedTest
     @MethodSource("auditBits")
     @Tag("slow")

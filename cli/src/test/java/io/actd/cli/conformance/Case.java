@@ -71,11 +71,13 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
                 METHODS.byJsonPath().forEach((path, served) -> {
                     if (served != method) return;
                     cases.add(new Case(method, variant, operation, Transport.GATEWAY, "POST " + path));
-                    if (rpc.isServerStreaming())
+                    if (rpc.isServerStreaming()) {
                         cases.add(new Case(method, variant, operation, Transport.WEB_SOCKET, "GET " + path));
+                    }
                 });
-                for (var route : plain.getOrDefault(operation.getClass(), List.of()))
+                for (var route : plain.getOrDefault(operation.getClass(), List.of())) {
                     cases.add(new Case(method, variant, operation, Transport.PLAIN, route));
+                }
                 plain.remove(operation.getClass());
             }
         }

@@ -39,7 +39,10 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The effect of every write survives a restart, a snapshot transfer and both kinds of restore, and so does its request ID. */
+/**
+ * The effect of every write survives a restart, a snapshot transfer and both kinds of restore, and so does its request
+ * ID.
+ */
 @Tag("slow")
 class DurabilityConformanceTest {
     /** Their effects are not in the store, the fixture's state already has them, or they need a managed cluster. */
@@ -135,7 +138,9 @@ class DurabilityConformanceTest {
         // Queries show that a member has also loaded the records. Members and write rates differ between the copies.
         for (var each : Case.representatives(fixture)) {
             if (!(each.operation() instanceof Query)
-                    || Set.of("MemberList", "Usage").contains(each.name())) continue;
+                    || Set.of("MemberList", "Usage").contains(each.name())) {
+                continue;
+            }
             var request = each.request(fixture);
             repeatable.put(request, request.send(server, User.ADMIN).content());
         }
@@ -164,8 +169,9 @@ class DurabilityConformanceTest {
         try (var copy = new Server(path)) {
             restore.accept(copy);
             var differences = copy.start(Map.of()).logIn().contents().changedSince(expected);
-            for (var named : NamedBucket.all(Extensions.state()))
+            for (var named : NamedBucket.all(Extensions.state())) {
                 if (named.content() != NamedBucket.Content.DATA) differences.remove(named.bucket());
+            }
             checkCopy(directory.relativize(path).toString(), copy, differences);
         }
     }

@@ -170,7 +170,10 @@ final class Fixture {
         return prepared;
     }
 
-    /** Enables authentication, and ends alarms and a downgrade, which affect all calls. Returns whether any of it was necessary. */
+    /**
+     * Enables authentication, and ends alarms and a downgrade, which affect all calls. Returns whether any of it was
+     * necessary.
+     */
     boolean resetModes() {
         boolean disabled = !server.isAuthEnabled();
         if (disabled) {
@@ -181,11 +184,12 @@ final class Fixture {
                 server.maintenance().alarm(AlarmRequest.getDefaultInstance()).getAlarmsList();
         alarms.forEach(each -> alarm(AlarmRequest.AlarmAction.DEACTIVATE, each.getMemberID(), each.getAlarm()));
         boolean downgrading = server.status().getDowngradeInfo().getEnabled();
-        if (downgrading)
+        if (downgrading) {
             server.maintenance()
                     .downgrade(DowngradeRequest.newBuilder()
                             .setAction(DowngradeRequest.DowngradeAction.CANCEL)
                             .build());
+        }
         return disabled || downgrading || !alarms.isEmpty();
     }
 
@@ -206,11 +210,12 @@ final class Fixture {
             var question =
                     LeaseTimeToLiveRequest.newBuilder().setID(each.getID()).build();
             if (knownLeases.add(each.getID())
-                    && server.leases().leaseTimeToLive(question).getGrantedTTL() < TTL_SECONDS)
+                    && server.leases().leaseTimeToLive(question).getGrantedTTL() < TTL_SECONDS) {
                 server.leases()
                         .leaseRevoke(LeaseRevokeRequest.newBuilder()
                                 .setID(each.getID())
                                 .build());
+            }
         }
     }
 

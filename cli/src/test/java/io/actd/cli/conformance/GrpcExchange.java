@@ -85,8 +85,9 @@ final class GrpcExchange extends ClientCall.Listener<byte[]> implements Exchange
         while (true) {
             var next = received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (next == null) throw new TimeoutException("no response");
-            if (next instanceof Status status)
+            if (next instanceof Status status) {
                 return new Reply(status.isOk(), text + Objects.toString(status.getDescription(), ""));
+            }
             text.append(Request.json(DynamicMessage.parseFrom(responseType, (byte[]) next)));
             if (endless && new Reply(true, text.toString()).isConclusive()) return new Reply(true, text.toString());
         }

@@ -78,13 +78,15 @@ class HttpExchange implements Exchange {
         }
         var text = new StringBuilder(headers.getOrDefault("Actd-Revision", "") + "\n");
         var length = headers.get("Content-Length");
-        if (length != null)
+        if (length != null) {
             return new Reply(ok, text + new String(in.readNBytes(Integer.parseInt(length)), ISO_8859_1));
+        }
         while (true) {
             int size = Integer.parseInt(line(), 16);
             text.append(new String(in.readNBytes(size), ISO_8859_1));
-            if (size == 0 || (endless && new Reply(true, text.toString()).isConclusive()))
+            if (size == 0 || (endless && new Reply(true, text.toString()).isConclusive())) {
                 return new Reply(ok, text.toString());
+            }
             line();
         }
     }

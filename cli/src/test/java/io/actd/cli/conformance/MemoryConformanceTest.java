@@ -42,13 +42,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Hundreds of large calls whose clients read nothing end no member with 128 MiB of heap, and their memory is released. */
+/**
+ * Hundreds of large calls whose clients read nothing end no member with 128 MiB of heap, and their memory is released.
+ */
 @Tag("slow")
 class MemoryConformanceTest {
     /** Their values together are twice the heap. */
     private static final int CALLS = 200;
 
-    /** A flood of large requests ends after this many responses. Their values would not fit beside an idle member's objects. */
+    /**
+     * A flood of large requests ends after this many responses. Their values would not fit beside an idle member's
+     * objects.
+     */
     private static final int LARGE_REQUESTS_SERVED = 72;
 
     private static final int CHANNELS = 8;
@@ -123,7 +128,9 @@ class MemoryConformanceTest {
             if (needsOwnFlood(each)) {
                 flood(List.of(each.request(fixture)), calls -> {});
                 renewAfter(each);
-            } else small.add(each);
+            } else {
+                small.add(each);
+            }
         }
         for (var batch : Lists.partition(small, CASES_PER_BATCH)) {
             flood(batch.stream().map(each -> each.request(fixture)).toList(), calls -> {});
@@ -201,8 +208,9 @@ class MemoryConformanceTest {
         var channels = Stream.generate(server::newChannel).limit(CHANNELS).toList();
         var calls = new ArrayList<Exchange>();
         try {
-            for (int i = 0; i < CALLS; i++)
+            for (int i = 0; i < CALLS; i++) {
                 calls.add(requests.get(i % requests.size()).start(server, User.ADMIN, channels.get(i % CHANNELS)));
+            }
             boolean large = requests.stream().allMatch(request -> request.body().length >= Fixture.LARGE_BYTES);
             awaitSteady(calls, large ? CALLS - LARGE_REQUESTS_SERVED : 0);
             action.accept(calls);
@@ -212,15 +220,16 @@ class MemoryConformanceTest {
         }
         long deadline = System.nanoTime() + Exchange.TIMEOUT.toNanos();
         for (var held = heldBytes(); !held.equals(baseline); held = heldBytes()) {
-            if (System.nanoTime() - deadline > 0)
+            if (System.nanoTime() - deadline > 0) {
                 throw new AssertionError("leaked: " + Maps.difference(baseline, held));
+            }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
     /**
-     * Waits until neither the number of responses nor the held memory changes. Some calls rightly never respond, so that
-     * only takes more polls. Returning early lightens the load, but cannot fail the test.
+     * Waits until neither the number of responses nor the held memory changes. Some calls rightly never respond, so
+     * that only takes more polls. Returning early lightens the load, but cannot fail the test.
      *
      * @param minWaiting also returns when fewer calls than this have no response
      */
@@ -237,7 +246,10 @@ class MemoryConformanceTest {
         }
     }
 
-    /** Another user is served while responses are stalled. Each call gets its response when those before it are cancelled. */
+    /**
+     * Another user is served while responses are stalled. Each call gets its response when those before it are
+     * cancelled.
+     */
     private void stallAndDrain(List<Exchange> calls) {
         awaitResponses(calls);
         var get = RangeRequest.newBuilder().setKey(copyFromUtf8(fixture.key())).build();
@@ -267,7 +279,8 @@ class MemoryConformanceTest {
     }
 
     private void assertAlive() {
-        if (!process.isAlive())
+        if (!process.isAlive()) {
             throw new AssertionError("the member has exited: " + process.log().tail(3));
+        }
     }
 }

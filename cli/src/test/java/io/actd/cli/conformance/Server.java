@@ -193,8 +193,9 @@ final class Server implements AutoCloseable {
 
     private Channel asRoot() {
         var headers = new Metadata();
-        if (token(User.ROOT) != null)
+        if (token(User.ROOT) != null) {
             headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token(User.ROOT));
+        }
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
@@ -234,8 +235,9 @@ final class Server implements AutoCloseable {
     Path saveSnapshot() throws IOException {
         var file = directory.resolve("snapshot.db");
         try (var out = Files.newOutputStream(file)) {
-            for (var parts = maintenance().snapshot(SnapshotRequest.getDefaultInstance()); parts.hasNext(); )
+            for (var parts = maintenance().snapshot(SnapshotRequest.getDefaultInstance()); parts.hasNext(); ) {
                 parts.next().getBlob().writeTo(out);
+            }
         }
         return file;
     }
@@ -245,8 +247,9 @@ final class Server implements AutoCloseable {
         var status = status();
         if (contents == null
                 || status.getRaftAppliedIndex() != contentsIndex
-                || status.getHeader().getRevision() != contents.revision())
+                || status.getHeader().getRevision() != contents.revision()) {
             contents = Contents.of(saveSnapshot(), status, maintenance().hashKV(HashKVRequest.getDefaultInstance()));
+        }
         contentsIndex = status.getRaftAppliedIndex();
         return contents;
     }

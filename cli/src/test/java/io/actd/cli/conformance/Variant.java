@@ -97,11 +97,14 @@ record Variant(Map<FieldDescriptor, Object> choices) {
             var value = choices.getOrDefault(field, Choice.SELECTED);
             // The compare of a txn holds, so its other branch would only double its size.
             if (value == Choice.OMITTED || !isSelected(field) || name(field).equals("TxnRequest.failure")) continue;
-            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
                 value = fill(message.newBuilderForField(field), Sets.union(outer, Set.of(type)), values);
-            else if (value == Choice.SELECTED) value = values.apply(field);
-            if (value instanceof String text && field.getType() == FieldDescriptor.Type.BYTES)
+            } else if (value == Choice.SELECTED) {
+                value = values.apply(field);
+            }
+            if (value instanceof String text && field.getType() == FieldDescriptor.Type.BYTES) {
                 value = copyFromUtf8(text);
+            }
             if (value != null) message.setField(field, field.isRepeated() ? List.of(value) : value);
         }
         return message.build();

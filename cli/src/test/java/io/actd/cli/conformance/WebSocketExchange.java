@@ -12,7 +12,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A WebSocket on which one request is sent. Each frame of the member must be a whole JSON message (spec wire.md §8.3). */
+/**
+ * A WebSocket on which one request is sent. Each frame of the member must be a whole JSON message (spec wire.md §8.3).
+ */
 final class WebSocketExchange extends HttpExchange {
     private static final int FINAL_TEXT = 0x81;
     private static final int CLOSE = 0x88;

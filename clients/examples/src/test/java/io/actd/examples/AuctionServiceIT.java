@@ -41,8 +41,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the auction service with its script, which starts three nodes and three members of actd, and kills processes with SIGKILL.
- * All processes append to one log file, so the order of its lines is the order in time.
+ * Runs the auction service with its script, which starts three nodes and three members of actd, and kills processes
+ * with SIGKILL. All processes append to one log file, so the order of its lines is the order in time.
  */
 @Tag("rotating")
 class AuctionServiceIT {
@@ -54,7 +54,9 @@ class AuctionServiceIT {
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<ExternalMember> scripts = new ArrayList<>();
 
-    /** For each auction, the last acknowledged bid. The amounts are 1, 2, 3 and so on, so it is also the number of bids. */
+    /**
+     * For each auction, the last acknowledged bid. The amounts are 1, 2, 3 and so on, so it is also the number of bids.
+     */
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
 
     /** For the port of each killed node, the number of lines in the log when the node was dead. */
@@ -84,8 +86,9 @@ class AuctionServiceIT {
         try (var store = Store.connect(Settings.of(endpoints()).withTimeout(TIMEOUT))) {
             // The node with the singleton is the oldest one, so it also runs the shard coordinators.
             var oldest = awaitLine("node (\\d+) .* the janitor runs").group(1);
-            while (acknowledged.size() < 6 || !runningAuctions().containsValue(oldest))
+            while (acknowledged.size() < 6 || !runningAuctions().containsValue(oldest)) {
                 acknowledged.put(open(3600), 0L);
+            }
 
             var bidders = acknowledged.keySet().stream().map(this::startBidder).toList();
             awaitMoreBids(20);
@@ -109,7 +112,9 @@ class AuctionServiceIT {
         assertEquals(List.of(workingDirectory.resolve("auctions.etcd")), MavenProjects.list(workingDirectory));
     }
 
-    /** Changes the number of the projection's workers, and waits until one of the new ranges of slices has committed. */
+    /**
+     * Changes the number of the projection's workers, and waits until one of the new ranges of slices has committed.
+     */
     private void rescale(Store store, int workers, String ranges) {
         long revision = store.when()
                 .then(Op.put("settings/workers", "" + workers))
@@ -130,9 +135,13 @@ class AuctionServiceIT {
                 store.get("results/bids/alice").orElseThrow().asLong());
     }
 
-    /** The new node has only the journal to tell it which auctions exist, and what their bids were. It gets no request. */
+    /**
+     * The new node has only the journal to tell it which auctions exist, and what their bids were. It gets no request.
+     */
     private void assertAuctionsComeBackOnANewNode() {
-        for (int port : httpPorts) if (!killedAtLine.containsKey("" + port)) killNode("" + port);
+        for (int port : httpPorts) {
+            if (!killedAtLine.containsKey("" + port)) killNode("" + port);
+        }
         httpPorts[0] = Ports.free();
         run("node", "" + httpPorts[0]);
         acknowledged.forEach((id, amount) -> {
@@ -155,8 +164,9 @@ class AuctionServiceIT {
         var running = new HashMap<String, String>();
         var lines = lines();
         for (int i = 0; i < lines.size(); i++) {
-            for (var killed : killedAtLine.entrySet())
+            for (var killed : killedAtLine.entrySet()) {
                 if (killed.getValue() == i) running.values().removeIf(killed.getKey()::equals);
+            }
             var event = LIFECYCLE.matcher(lines.get(i));
             if (!event.find()) continue;
             if (event.group(3).equals("stopped")) running.remove(event.group(2), event.group(1));
@@ -223,8 +233,9 @@ class AuctionServiceIT {
                 () -> {
                     for (long amount = 1; bidding; amount++) {
                         var response = post("/auctions/" + id + "?bidder=alice&amount=" + amount);
-                        if (response.statusCode() != 200)
+                        if (response.statusCode() != 200) {
                             assertEquals("the highest bid is " + amount + "\n", response.body());
+                        }
                         acknowledged.put(id, amount);
                     }
                 },

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The console reads the keys of the Pekko modules, and {@code ConsoleIT} tests it with a fixture. This test fails if the real plugins and
- * serializers no longer write what the fixture has. {@code -Dactd.rewrite=true} regenerates it.
+ * The console reads the keys of the Pekko modules, and {@code ConsoleIT} tests it with a fixture. This test fails if
+ * the real plugins and serializers no longer write what the fixture has. {@code -Dactd.rewrite=true} regenerates it.
  */
 @ActdTest
 @Tag("slow")
@@ -70,7 +70,10 @@ class ConsoleFixtureIT {
 
     record Customer(String name) implements Json {}
 
-    /** Persists a list of events atomically, saves a snapshot, or deletes the events up to a number. Replies when that is done. */
+    /**
+     * Persists a list of events atomically, saves a snapshot, or deletes the events up to a number. Replies when that
+     * is done.
+     */
     static final class Cart extends AbstractPersistentActor {
         private ActorRef client = ActorRef.noSender();
 
@@ -140,11 +143,14 @@ class ConsoleFixtureIT {
                 2L,
                 List.of(new Tagged(new NoteAdded("<img src=x onerror=alert(1)>"), Set.of("carts"))),
                 List.of(new NoteAdded("Please ring twice. ".repeat(2000))),
-                List.of("checked out", new byte[] {0, 1, -2}))) await(Patterns.ask(cart, message, TIMEOUT));
+                List.of("checked out", new byte[] {0, 1, -2}))) {
+            await(Patterns.ask(cart, message, TIMEOUT));
+        }
         DurableStateUpdateStore<Object> states = DurableStateStoreRegistry.get(system)
                 .getDurableStateStoreFor(DurableStateUpdateStore.class, "actd.state");
-        for (var id : List.of("Customer|ann", "Customer|bob"))
+        for (var id : List.of("Customer|ann", "Customer|bob")) {
             await(states.upsertObject(id, 1, new Customer("Ann"), "customers"));
+        }
         await(states.deleteObject("Customer|bob", 2));
     }
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Builds and runs the examples of the README and the Java and Pekko guides in new Maven projects, with the dependencies that these
- * pages name. The code around the examples is in {@code src/test/resources/consumer}.
+ * Builds and runs the examples of the README and the Java and Pekko guides in new Maven projects, with the dependencies
+ * that these pages name. The code around the examples is in {@code src/test/resources/consumer}.
  */
 @ActdTest
 @Tag("slow")
@@ -53,7 +53,8 @@ class ConsumerIT {
                 template(
                         "Embedded",
                         "try {" + embedded
-                                + "} catch (io.actd.node.server.StartupException e) { System.out.println(e.getMessage()); }"));
+                                + "} catch (io.actd.node.server.StartupException e) {"
+                                + " System.out.println(e.getMessage()); }"));
 
         // Without the BOM, this library would give the application mixed versions.
         projects.create("library", newerPekko);

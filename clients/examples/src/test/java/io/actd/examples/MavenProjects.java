@@ -69,7 +69,7 @@ final class MavenProjects {
 
     /** The plugin in the version that this build uses, which is already downloaded. */
     private static String plugin(String name) throws IOException {
-        var parent = Files.readString(ROOT.resolve("pom.xml"));
+        var parent = Files.readString(ROOT.resolve("pom.xml")).replaceAll("\\s", "");
         var id = "<artifactId>maven-" + name + "-plugin</artifactId>";
         var version = between(parent, id + "<version>", "<");
         if (version.startsWith("${")) version = between(parent, "<" + between(version, "${", "}") + ">", "<");

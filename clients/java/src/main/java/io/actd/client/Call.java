@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * One request with all its attempts. It completes within its timeout, whatever the servers and the network do.
  *
  * <p>If an attempt was never sent, or a member rejected it before proposing it, the request is retried at the next
- * endpoint; after a {@link Pushback}, with a delay. Once it has been sent, the store may have executed it, so it is retried only if it is idempotent or
- * has a request ID. Only those requests are hedged, that is, also sent to a second endpoint while the first has not responded.
+ * endpoint; after a {@link Pushback}, with a delay. Once it has been sent, the store may have executed it, so it is
+ * retried only if it is idempotent or has a request ID. Only those requests are hedged, that is, also sent to a second
+ * endpoint while the first has not responded.
  *
  * <p>The future completes on a network thread: callers must switch threads before they run application code.
  */
@@ -78,13 +79,18 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private static final int MAX_LOGINS = 3;
     private static final int MAX_NEW_IDS = 3;
 
-    /** The deadline that gRPC sends and enforces is this much later, so that {@link #tick} ends the call and gives the reasons. */
+    /**
+     * The deadline that gRPC sends and enforces is this much later, so that {@link #tick} ends the call and gives the
+     * reasons.
+     */
     private static final long DEADLINE_MARGIN_MILLIS = 500;
 
     private final ActiveCalls calls;
     private final MethodDescriptor<Q, A> method;
     private final Q request;
-    /** Metadata that changes what a write does. etcd would ignore it, so it is sent only to a cluster that supports it. */
+    /**
+     * Metadata that changes what a write does. etcd would ignore it, so it is sent only to a cluster that supports it.
+     */
     private final Metadata extensionHeaders;
 
     private final Function<A, R> result;
@@ -196,9 +202,11 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             } else if (unsupported != null) {
                 // A new cluster is not capable until its leader knows the versions of all members.
                 boolean mayChange = EtcdError.NOT_CAPABLE.text().equals(unsupported.getMessage());
-                if (mayChange && deadline - System.nanoTime() > 2 * (INITIAL_BACKOFF_NANOS << MAX_BACKOFF_SHIFT))
+                if (mayChange && deadline - System.nanoTime() > 2 * (INITIAL_BACKOFF_NANOS << MAX_BACKOFF_SHIFT)) {
                     backOff();
-                else fail(unsupported);
+                } else {
+                    fail(unsupported);
+                }
             } else {
                 onProbed(wantsId() ? ids.next() : null);
             }
@@ -223,7 +231,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         resumeAfter(INITIAL_BACKOFF_NANOS << Math.min(rounds++, MAX_BACKOFF_SHIFT));
     }
 
-    /** Without time for another attempt, the call lasts until its deadline, so that a caller's own loop is slowed down too. */
+    /**
+     * Without time for another attempt, the call lasts until its deadline, so that a caller's own loop is slowed down
+     * too.
+     */
     private synchronized void backOff(Pushback pushback, Endpoint rejecting) {
         tried.remove(rejecting);
         long remainingNanos = deadline - System.nanoTime();
@@ -380,10 +391,13 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             phase = Phase.TIMED_OUT;
             open = List.copyOf(running);
         }
-        if (before == Phase.PROBING || before == Phase.PROBE_BACKOFF)
+        if (before == Phase.PROBING || before == Phase.PROBE_BACKOFF) {
             failWithTimeout(calls.requestIds().failureReasons());
-        else if (open.isEmpty()) failWithTimeout(failureReasons());
-        else open.forEach(Attempt::cancel);
+        } else if (open.isEmpty()) {
+            failWithTimeout(failureReasons());
+        } else {
+            open.forEach(Attempt::cancel);
+        }
     }
 
     private void onOverdue(Attempt attempt) {
@@ -444,10 +458,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             // An attempt that the deadline cut short knows less than the one before it.
             if (attempt.abandoned && !attempt.sent) failures.putIfAbsent(attempt.endpoint.url, attempt.reason(status));
             else failures.put(attempt.endpoint.url, attempt.reason(status));
-            if (action == Action.LOGIN && (!calls.authToken().isEnabled() || ++logins > MAX_LOGINS))
+            if (action == Action.LOGIN && (!calls.authToken().isEnabled() || ++logins > MAX_LOGINS)) {
                 action = Action.REJECTED;
-            if (action == Action.REJECTED && isWrite())
+            }
+            if (action == Action.REJECTED && isWrite()) {
                 action = attempt.sentId != null ? onRejectedWithId(status) : onRejectedWithoutId(status);
+            }
             if (action == Action.LOGIN) tried.remove(attempt.endpoint);
             timedOut = phase == Phase.TIMED_OUT;
         }
@@ -468,8 +484,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             }
             case BACK_OFF -> {
                 // Another member may have less load, but has the same rate limits.
-                if (EtcdError.TOO_MANY_REQUESTS.text().equals(status.getDescription()))
+                if (EtcdError.TOO_MANY_REQUESTS.text().equals(status.getDescription())) {
                     calls.endpoints().failOver(attempt.endpoint);
+                }
                 backOff(pushback.orElseThrow(), attempt.endpoint);
             }
             case FAIL_OVER -> {
@@ -478,11 +495,13 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             }
             case OUTCOME_UNKNOWN -> {
                 calls.endpoints().failOver(attempt.endpoint);
-                if (!isRepeatable())
+                if (!isRepeatable()) {
                     fail(new OutcomeUnknownException(
                             "the request may have been executed: " + attempt.reason(status),
                             status.getCode().name()));
-                else tryNextEndpoint();
+                } else {
+                    tryNextEndpoint();
+                }
             }
         }
     }
@@ -586,8 +605,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                     running.remove(this);
                     mayBeExecuted = true; // a hedge may be rejected before the call completes
                     // If this attempt was overdue too, later calls would start at an endpoint that has not responded.
-                    for (var other : running)
+                    for (var other : running) {
                         if (other.overdueReported) calls.endpoints().failOver(other.endpoint);
+                    }
                 }
                 succeed(response);
             } else {

@@ -35,8 +35,8 @@ public interface CallInterceptor {
 
         /**
          * Called with the header of the response to a write of keys or a linearizable read, before the caller gets the
-         * result. Unless the store has lost data, the revision is at least that of every response that had arrived
-         * when the request started. A request that was sent to several members can have several responses.
+         * result. Unless the store has lost data, the revision is at least that of every response that had arrived when
+         * the request started. A request that was sent to several members can have several responses.
          */
         default void onResponse(long clusterId, long revision) {}
     }

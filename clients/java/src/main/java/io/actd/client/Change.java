@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A watch event: a put or a delete of one key.
  *
- * @param keyValue the key-value after the change; after a delete it has only the key and {@code modRevision}, the revision
- *     of the delete
+ * @param keyValue the key-value after the change; after a delete it has only the key and {@code modRevision}, the
+ *     revision of the delete
  * @param deleted whether the key was deleted
  * @param previous the key-value before the change; null if the key did not exist, or if the watch did not request it
  */

@@ -17,8 +17,8 @@ import java.util.List;
 
 /**
  * The Cluster and Maintenance services, from {@link Store#cluster}. Calls block and fail like those of {@link Store}.
- * With authentication enabled, changes require the role {@code root}. Member IDs are unsigned, and the command-line tools
- * print them as {@link Long#toHexString} does.
+ * With authentication enabled, changes require the role {@code root}. Member IDs are unsigned, and the command-line
+ * tools print them as {@link Long#toHexString} does.
  */
 public final class ClusterAdmin {
     /**

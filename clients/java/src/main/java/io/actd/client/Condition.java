@@ -53,9 +53,10 @@ public record Condition(Keys keys, Target target, Operator operator, long number
     }
 
     private Condition withBound(Operator opposite, long bound) {
-        if (target == Target.VALUE || !keys.isSingleKey())
+        if (target == Target.VALUE || !keys.isSingleKey()) {
             throw new IllegalStateException(
                     operator + " on a range or a value cannot be negated; use the transaction's otherwise branch");
+        }
         return new Condition(keys, target, opposite, bound, value);
     }
 }

@@ -59,11 +59,8 @@ final class Endpoint {
                 .keepAliveTime(KEEP_ALIVE_TIME.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis());
-        if (secure) {
-            builder.sslContext(ReloadingSslContext.context(settings.tls()));
-        } else {
-            builder.usePlaintext();
-        }
+        if (secure) builder.sslContext(ReloadingSslContext.context(settings.tls()));
+        else builder.usePlaintext();
         if (settings.namespace().length() > 0) builder.intercept(new NamespaceInterceptor(settings.namespace()));
         this.channel = builder.build();
     }
@@ -72,10 +69,12 @@ final class Endpoint {
     String connectionFailure(Status status) {
         var cause = status.getCause();
         boolean unresolved = String.valueOf(status.getDescription()).startsWith("Unable to resolve host");
-        if (unresolved || (cause == null && status.getCode() != Status.Code.UNAVAILABLE))
+        if (unresolved || (cause == null && status.getCode() != Status.Code.UNAVAILABLE)) {
             return ErrorClassifier.text(status);
-        if (cause == null || TlsErrors.isClosedByPeer(cause))
+        }
+        if (cause == null || TlsErrors.isClosedByPeer(cause)) {
             return secure ? CLOSED_IN_HANDSHAKE : TLS_ERRORS.closedImmediately();
+        }
         return TLS_ERRORS
                 .explain(cause)
                 .orElseGet(() -> Objects.requireNonNullElse(cause.getMessage(), cause.toString()));

@@ -65,8 +65,9 @@ final class Endpoints {
                 new FutureCallback<>() {
                     @Override
                     public void onSuccess(@Nullable HealthCheckResponse response) {
-                        if (response != null && response.getStatus() == HealthCheckResponse.ServingStatus.NOT_SERVING)
+                        if (response != null && response.getStatus() == HealthCheckResponse.ServingStatus.NOT_SERVING) {
                             failOver(endpoint);
+                        }
                     }
 
                     @Override

@@ -81,8 +81,8 @@ final class ErrorClassifier {
     }
 
     /**
-     * Whether a rejection holds for every attempt with the same request ID: it is the result that the store has kept for
-     * the ID, or the request is invalid on any member.
+     * Whether a rejection holds for every attempt with the same request ID: it is the result that the store has kept
+     * for the ID, or the request is invalid on any member.
      */
     static boolean holdsForAllAttempts(Status status) {
         return isStoreError(status)

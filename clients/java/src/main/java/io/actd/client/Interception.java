@@ -39,15 +39,17 @@ final class Interception {
         if (listeners.isEmpty()) return;
         var header = linearizableHeader(request, response);
         if (header == null) return;
-        for (var listener : listeners)
+        for (var listener : listeners) {
             logFailure(() -> listener.onResponse(header.getClusterId(), header.getRevision()));
+        }
     }
 
     private static @Nullable ResponseHeader linearizableHeader(Object request, Object response) {
         if (response instanceof PutResponse put) return put.getHeader();
         if (response instanceof DeleteRangeResponse delete) return delete.getHeader();
-        if (response instanceof RangeResponse range && !((RangeRequest) request).getSerializable())
+        if (response instanceof RangeResponse range && !((RangeRequest) request).getSerializable()) {
             return range.getHeader();
+        }
         if (response instanceof TxnResponse txn && !isSerializable((TxnRequest) request)) return txn.getHeader();
         return null;
     }

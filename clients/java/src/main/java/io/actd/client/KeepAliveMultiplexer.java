@@ -16,11 +16,12 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pipelines the concurrent keep-alives to one endpoint over one stream, whose responses arrive in order (spec L-10). A stream for
- * each would exceed the member's limits. To {@link Call}, each keep-alive is still a call with one request and one response, which
- * it can retry, hedge and cancel.
+ * Pipelines the concurrent keep-alives to one endpoint over one stream, whose responses arrive in order (spec L-10). A
+ * stream for each would exceed the member's limits. To {@link Call}, each keep-alive is still a call with one request
+ * and one response, which it can retry, hedge and cancel.
  *
- * <p>A stream has the headers of its first keep-alive, and ends when none is waiting. All state is confined to {@link #serial}.
+ * <p>A stream has the headers of its first keep-alive, and ends when none is waiting. All state is confined to
+ * {@link #serial}.
  */
 final class KeepAliveMultiplexer implements ClientInterceptor {
     private final SerialExecutor serial = new SerialExecutor(Runnable::run, () -> {});
@@ -62,8 +63,9 @@ final class KeepAliveMultiplexer implements ClientInterceptor {
             serial.add(0, () -> {
                 if (closed) return;
                 request = message;
-                if (current == null || !Objects.equals(current.token, headers.get(Call.TOKEN)))
+                if (current == null || !Objects.equals(current.token, headers.get(Call.TOKEN))) {
                     current = new Stream(this);
+                }
                 current.send(this);
             });
         }
@@ -149,7 +151,10 @@ final class KeepAliveMultiplexer implements ClientInterceptor {
             });
         }
 
-        /** A missing permission concerns only the first lease. The others get a stream each, because any of them may lack it too. */
+        /**
+         * A missing permission concerns only the first lease. The others get a stream each, because any of them may
+         * lack it too.
+         */
         @Override
         public void onClose(Status status, Metadata trailers) {
             serial.add(0, () -> {

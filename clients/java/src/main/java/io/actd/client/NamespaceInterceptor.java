@@ -20,8 +20,8 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Adds the namespace to the keys of every request on a channel, and removes it from the keys of every response. Keys are
- * found by the names of their fields, so a new call is confined to the namespace without being listed here.
+ * Adds the namespace to the keys of every request on a channel, and removes it from the keys of every response. Keys
+ * are found by the names of their fields, so a new call is confined to the namespace without being listed here.
  */
 final class NamespaceInterceptor implements ClientInterceptor {
     private static final ByteString UNBOUNDED = ProtoConverter.bytes(Keys.all().end());
@@ -94,9 +94,11 @@ final class NamespaceInterceptor implements ClientInterceptor {
             UnaryOperator<Object> map =
                     value -> isKey ? mapping.apply(field, (ByteString) value) : mapKeys((Message) value, mapping);
             var value = message.getField(field);
-            if (value instanceof List<?> all)
+            if (value instanceof List<?> all) {
                 result.setField(field, all.stream().map(map).toList());
-            else if (isKey || message.hasField(field)) result.setField(field, map.apply(value));
+            } else if (isKey || message.hasField(field)) {
+                result.setField(field, map.apply(value));
+            }
         }
         return result.build();
     }

@@ -116,22 +116,23 @@ public sealed interface Op {
         }
 
         /**
-         * Deletes the key after this time, unless it is written again. Cannot be combined with a lease, and all puts of a
-         * transaction must have the same TTL. Only actd supports this: with etcd, the call fails and writes nothing.
+         * Deletes the key after this time, unless it is written again. Cannot be combined with a lease, and all puts of
+         * a transaction must have the same TTL. Only actd supports this: with etcd, the call fails and writes nothing.
          *
          * @param ttl rounded up to seconds; the store may grant more
          * @throws IllegalArgumentException if {@code ttl} is not positive
          */
         public Put withTtl(Duration ttl) {
-            if (ttl.compareTo(Duration.ZERO) <= 0)
+            if (ttl.compareTo(Duration.ZERO) <= 0) {
                 throw new IllegalArgumentException("the TTL must be positive: " + ttl);
+            }
             return new Put(key, value, lease, previous, ttl, sequential);
         }
 
         /**
-         * Makes the server append the revision to the key, in 19 digits; {@link Result.PutResult#key} has the complete key.
-         * In a transaction, all puts or none must be sequential. Only actd supports this: with etcd, the call fails and
-         * writes nothing.
+         * Makes the server append the revision to the key, in 19 digits; {@link Result.PutResult#key} has the complete
+         * key. In a transaction, all puts or none must be sequential. Only actd supports this: with etcd, the call
+         * fails and writes nothing.
          */
         public Put withSequentialKey() {
             return new Put(key, value, lease, previous, ttl, true);

@@ -8,7 +8,8 @@ package io.actd.client;
  * @param maxBytes 0 for no limit
  * @param maxHistoryBytes 0 for the default
  * @param historyBytes the size of the revisions that a compaction would free, without those of nested quotas
- * @param historyLimitBytes {@code maxHistoryBytes}, or else the default that the member applies now; 0 if there is neither
+ * @param historyLimitBytes {@code maxHistoryBytes}, or else the default that the member applies now; 0 if there is
+ *     neither
  */
 public record Quota(
         Bytes prefix,

@@ -45,9 +45,7 @@ final class ReloadingSslContext extends SslContext {
         this.context = build(tls);
     }
 
-    /**
-     * @throws IllegalArgumentException if a file cannot be read; the message names it
-     */
+    /** @throws IllegalArgumentException if a file cannot be read; the message names it */
     static SslContext context(@Nullable Tls tls) {
         try {
             return new ReloadingSslContext(tls != null ? tls : new Tls(null, null, null));
@@ -64,8 +62,9 @@ final class ReloadingSslContext extends SslContext {
         if (tls.certificate() != null && tls.key() != null) {
             var key = Pem.privateKey(tls.key());
             var chain = Pem.certificates(tls.certificate());
-            if (!Pem.isMatchingPair(key, chain.get(0).getPublicKey()))
+            if (!Pem.isMatchingPair(key, chain.get(0).getPublicKey())) {
                 throw new TlsException(TlsErrors.keyMismatch(tls.key(), tls.certificate()));
+            }
             builder.keyManager(key, chain);
         }
         return builder.build();

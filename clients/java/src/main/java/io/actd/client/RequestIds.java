@@ -58,7 +58,8 @@ final class RequestIds {
     }
 
     /**
-     * Runs {@code write} as soon as it is known whether the cluster supports IDs, or the attempt to find out has failed.
+     * Runs {@code write} as soon as it is known whether the cluster supports IDs, or the attempt to find out has
+     * failed.
      *
      * @param needsSupport whether the write fails without support, and so must not rely on an old "no"
      */

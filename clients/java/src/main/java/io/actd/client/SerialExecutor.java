@@ -21,9 +21,7 @@ final class SerialExecutor {
     /** What the next callback waits for. Only the thread that runs the callbacks uses it. */
     private CompletableFuture<?> ready = CompletableFuture.completedFuture(null);
 
-    /**
-     * @param onEmpty runs whenever the queue has been drained
-     */
+    /** @param onEmpty runs whenever the queue has been drained */
     SerialExecutor(Executor executor, Runnable onEmpty) {
         this.executor = executor;
         this.onEmpty = onEmpty;

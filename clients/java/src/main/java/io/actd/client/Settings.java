@@ -52,12 +52,14 @@ public record Settings(
         interceptors = List.copyOf(interceptors);
         requireNonNull(namespace, "namespace");
         if (endpoints.isEmpty()) throw new IllegalArgumentException("no endpoint given, e.g. http://127.0.0.1:2379");
-        if (timeout.compareTo(Duration.ZERO) <= 0 || hedgeDelay.compareTo(Duration.ZERO) <= 0)
+        if (timeout.compareTo(Duration.ZERO) <= 0 || hedgeDelay.compareTo(Duration.ZERO) <= 0) {
             throw new IllegalArgumentException("timeout and hedge delay must be positive");
+        }
         if (new Tls(null, null, null).equals(tls)) tls = null;
-        if (tls != null && endpoints.stream().allMatch(url -> "http".equalsIgnoreCase(url.getScheme())))
+        if (tls != null && endpoints.stream().allMatch(url -> "http".equalsIgnoreCase(url.getScheme()))) {
             throw new IllegalArgumentException(
                     "certificates are given, but all endpoints begin with http://: " + endpoints);
+        }
     }
 
     /** Creates settings without a namespace or interceptors. */
@@ -89,8 +91,9 @@ public record Settings(
             var checked = URI.create(url.toString().replace('_', 'x'));
             boolean known = url.getScheme() == null
                     || List.of("http", "https").contains(url.getScheme().toLowerCase(Locale.ROOT));
-            if (known && checked.getHost() != null && checked.getPort() > 0 && checked.getPort() <= MAX_PORT)
+            if (known && checked.getHost() != null && checked.getPort() > 0 && checked.getPort() <= MAX_PORT) {
                 return url;
+            }
         } catch (IllegalArgumentException e) {
             // reported below
         }
@@ -122,9 +125,9 @@ public record Settings(
     }
 
     /**
-     * Returns a copy that confines the client to the keys under {@code prefix}, like etcd's Go package {@code namespace}.
-     * The prefix is added to the keys of all reads, writes, conditions, watches and recipes, and removed from their
-     * results. It does not apply to the permissions of {@link AuthAdmin}.
+     * Returns a copy that confines the client to the keys under {@code prefix}, like etcd's Go package
+     * {@code namespace}. The prefix is added to the keys of all reads, writes, conditions, watches and recipes, and
+     * removed from their results. It does not apply to the permissions of {@link AuthAdmin}.
      *
      * @param prefix used as it is, so it should end with a separator, e.g. {@code shop/}
      */

@@ -24,8 +24,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
  *
  * <p>Every call returns within its timeout (5 s by default). Until then, a failed read is retried at the next endpoint.
  * So is a write, which carries a request ID, so that actd applies it only once. etcd has no request IDs: there, a write
- * whose response is lost fails with {@link OutcomeUnknownException}. A request that the store rejects fails with a {@link StoreException} that carries
- * etcd's error text.
+ * whose response is lost fails with {@link OutcomeUnknownException}. A request that the store rejects fails with a
+ * {@link StoreException} that carries etcd's error text.
  */
 public final class Store implements AutoCloseable {
     private final Settings settings;
@@ -50,8 +50,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Connects to the members at these URLs, separated by commas. Returns at once: only the first call shows whether a member can
-     * be reached.
+     * Connects to the members at these URLs, separated by commas. Returns at once: only the first call shows whether a
+     * member can be reached.
      *
      * @throws IllegalArgumentException if one of them is not a URL
      */
@@ -171,7 +171,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Returns the revision that was current at a time, for {@link Op.Get#at}, {@link #changes} or {@link #undo}. Only actd.
+     * Returns the revision that was current at a time, for {@link Op.Get#at}, {@link #changes} or {@link #undo}. Only
+     * actd.
      *
      * @throws CompactedException if that revision has been compacted
      * @throws StoreException with status {@code OUT_OF_RANGE} if the cluster did not record times yet
@@ -201,9 +202,10 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Previews an undo of any size, as steps to pass to {@link #undo} one by one. There is a single step if one atomic write suffices,
-     * and none if nothing has changed. The plan is one call, which reads all changed keys within the timeout of this store.
-     * Steps that add keys come last, so that the others make room within a quota. After a failure, plan again to continue. Only actd.
+     * Previews an undo of any size, as steps to pass to {@link #undo} one by one. There is a single step if one atomic
+     * write suffices, and none if nothing has changed. The plan is one call, which reads all changed keys within the
+     * timeout of this store. Steps that add keys come last, so that the others make room within a quota. After a
+     * failure, plan again to continue. Only actd.
      *
      * @throws CompactedException if the revision has been compacted
      */
@@ -212,11 +214,13 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Atomically restores these keys to their values at a revision, and deletes those that did not exist then. Only actd.
+     * Atomically restores these keys to their values at a revision, and deletes those that did not exist then. Only
+     * actd.
      *
      * @param unchangedSince the revision of the {@link #previewUndo preview}
      * @throws CompactedException if the revision has been compacted
-     * @throws StoreException with status {@code ABORTED} if one of the keys was put or deleted after {@code unchangedSince}
+     * @throws StoreException with status {@code ABORTED} if one of the keys was put or deleted after
+     *     {@code unchangedSince}
      */
     public UndoResult undo(Keys keys, long toRevision, long unchangedSince) {
         return await(rpc.timeTravel.undo(keys, toRevision, unchangedSince));
@@ -238,8 +242,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Grants a lease that the client does not keep alive, and returns its ID. Keys written with {@link Op.Put#withLease}
-     * are deleted when it expires, whether or not this process still runs.
+     * Grants a lease that the client does not keep alive, and returns its ID. Keys written with
+     * {@link Op.Put#withLease} are deleted when it expires, whether or not this process still runs.
      *
      * @param ttl rounded up to seconds; the store may grant more
      * @throws IllegalArgumentException if {@code ttl} is not positive
@@ -283,8 +287,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Replaces the quota of a prefix, or removes it if all limits are 0. A write that would grow it beyond a limit then fails
-     * with {@link QuotaExceededException}. Needs actd, and the role {@code root}.
+     * Replaces the quota of a prefix, or removes it if all limits are 0. A write that would grow it beyond a limit then
+     * fails with {@link QuotaExceededException}. Needs actd, and the role {@code root}.
      *
      * @param maxKeys 0 for no limit
      * @param maxBytes limits {@link Quota#liveBytes}; 0 for no limit
@@ -299,7 +303,9 @@ public final class Store implements AutoCloseable {
         return await(rpc.usage.quotas());
     }
 
-    /** Replaces the quota of an existing role, or removes it if it has no limits. Needs actd, and the role {@code root}. */
+    /**
+     * Replaces the quota of an existing role, or removes it if it has no limits. Needs actd, and the role {@code root}.
+     */
     public void setRoleQuota(RoleQuota quota) {
         await(rpc.usage.setRoleQuota(quota));
     }
@@ -349,9 +355,9 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Asks for a {@link WatchListener#onProgress} call on all watches of this client, without waiting for it. The member
-     * ignores the request while any of them is catching up or starts at a revision that the store has not reached yet,
-     * so repeat it until the listener is called.
+     * Asks for a {@link WatchListener#onProgress} call on all watches of this client, without waiting for it. The
+     * member ignores the request while any of them is catching up or starts at a revision that the store has not
+     * reached yet, so repeat it until the listener is called.
      */
     public void requestProgress() {
         watches.requestProgress();

@@ -85,9 +85,10 @@ final class StoreCalls {
     }
 
     private CompletableFuture<Result.GetResult> getAll(Keys keys, Result.GetResult page, List<KeyValue> keyValues) {
-        if (!page.hasMore())
+        if (!page.hasMore()) {
             return CompletableFuture.completedFuture(
                     new Result.GetResult(List.copyOf(keyValues), keyValues.size(), page.revision()));
+        }
         var rest = keys.after(keyValues.get(keyValues.size() - 1).key());
         return get(Op.get(rest).limit(PAGE_SIZE).at(page.revision())).thenCompose(more -> {
             keyValues.addAll(more.keyValues());
@@ -123,15 +124,17 @@ final class StoreCalls {
 
     CompletableFuture<Result.TxnResult> commit(Op.Txn txn, boolean idempotent, Duration timeout, int maxResponseBytes) {
         // The error would claim that nothing was written.
-        if (maxResponseBytes < Integer.MAX_VALUE && !isReadOnly(txn))
+        if (maxResponseBytes < Integer.MAX_VALUE && !isReadOnly(txn)) {
             throw new IllegalArgumentException("only a read-only transaction can limit its response");
+        }
         var idempotency = isReadOnly(txn)
                 ? Idempotency.READ_ONLY
                 : idempotent ? Idempotency.IDEMPOTENT : Idempotency.AT_MOST_ONCE;
         var distinct = PutOptions.ofAll(txn).distinct().toList();
-        if (distinct.size() > 1)
+        if (distinct.size() > 1) {
             throw new IllegalArgumentException(
                     "the puts of a transaction must have the same TTL, and all or none must have a sequential key");
+        }
         var options = distinct.isEmpty() ? PutOptions.NONE : distinct.get(0);
         var request = ProtoConverter.txn(txn);
         return calls.call(

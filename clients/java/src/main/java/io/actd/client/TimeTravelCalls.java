@@ -42,8 +42,9 @@ record TimeTravelCalls(ActiveCalls calls) {
                 all.add(new TimedChange(ProtoConverter.change(change.getEvent()), time));
             }
             if (page.getNextPageToken().isEmpty()) return CompletableFuture.completedFuture(List.copyOf(all));
-            if (request.getToRevision() == 0)
+            if (request.getToRevision() == 0) {
                 request.setToRevision(page.getHeader().getRevision());
+            }
             return remainingChanges(request.setPageToken(page.getNextPageToken()), all);
         });
     }

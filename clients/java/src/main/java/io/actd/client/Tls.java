@@ -17,8 +17,9 @@ public record Tls(
         @Nullable Path key) {
     /** Checks that certificate and key are given together. */
     public Tls {
-        if ((certificate == null) != (key == null))
+        if ((certificate == null) != (key == null)) {
             throw new IllegalArgumentException("certificate and key must be set together");
+        }
     }
 
     /** Trusts only server certificates signed by the CAs in this file. */

@@ -21,16 +21,16 @@ public interface WatchListener {
 
     /**
      * Called when missed changes have been compacted, or when the store has lost changes because it was restored from a
-     * backup. {@code snapshot} contains all watched keys that exist now; later changes follow it. By default each of these
-     * keys is reported as a change, and missed deletions are not reported.
+     * backup. {@code snapshot} contains all watched keys that exist now; later changes follow it. By default each of
+     * these keys is reported as a change, and missed deletions are not reported.
      */
     default void onResync(Result.GetResult snapshot) {
         snapshot.keyValues().forEach(keyValue -> onChange(new Change(keyValue, false, null)));
     }
 
     /**
-     * Whether the listener accepts {@link #onResync}. If not, the watch fails instead: with {@link CompactedException}, or
-     * with the status {@code DATA_LOSS} if the store was restored from a backup.
+     * Whether the listener accepts {@link #onResync}. If not, the watch fails instead: with {@link CompactedException},
+     * or with the status {@code DATA_LOSS} if the store was restored from a backup.
      */
     default boolean acceptsResync() {
         return true;

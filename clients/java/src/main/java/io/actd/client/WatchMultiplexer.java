@@ -133,16 +133,17 @@ final class WatchMultiplexer {
     }
 
     /**
-     * Handles the response to a progress request (spec W-23). It says nothing about a watch that the server created after
-     * the request, but it can arrive on either side of that watch's create response. It is certain to cover a watch if
-     * all earlier requests have had their responses, or if its revision is newer than the watch.
+     * Handles the response to a progress request (spec W-23). It says nothing about a watch that the server created
+     * after the request, but it can arrive on either side of that watch's create response. It is certain to cover a
+     * watch if all earlier requests have had their responses, or if its revision is newer than the watch.
      */
     private void onStreamProgress(Stream from, long revision) {
         from.progressResponses++;
         for (var watcher : onStream.values()) {
             if (watcher.createdAtRevision < 0) continue;
-            if (from.progressResponses > watcher.earlierProgressRequests || revision > watcher.createdAtRevision)
+            if (from.progressResponses > watcher.earlierProgressRequests || revision > watcher.createdAtRevision) {
                 watcher.onProgress(revision);
+            }
         }
     }
 
@@ -244,13 +245,9 @@ final class WatchMultiplexer {
         rpc.get(Op.get(Keys.key(watcher.keys.from())).keysOnly()).whenComplete((result, failure) -> {
             synchronized (this) {
                 if (watcher.id != id) return; // each new stream checks again
-                if (failure != null) {
-                    retryLater(() -> checkForRollback(watcher, id, reached));
-                } else if (result.revision() < reached) {
-                    onRollback(watcher);
-                } else {
-                    markCreated(watcher);
-                }
+                if (failure != null) retryLater(() -> checkForRollback(watcher, id, reached));
+                else if (result.revision() < reached) onRollback(watcher);
+                else markCreated(watcher);
             }
         });
     }
@@ -349,8 +346,9 @@ final class WatchMultiplexer {
         if (closed) return;
         if (ErrorClassifier.classify(status) == Action.LOGIN) calls.authToken().invalidate(closedStream.token);
         else calls.endpoints().failOver(closedStream.endpoint);
-        if (status.getCode() == Status.Code.PERMISSION_DENIED)
+        if (status.getCode() == Status.Code.PERMISSION_DENIED) {
             failAll((AccessDeniedException) ErrorClassifier.toException(status));
+        }
         var endpoint = closedStream.endpoint;
         boolean connected = closedStream.responded || status.getCause() == null;
         openLater(
@@ -362,8 +360,9 @@ final class WatchMultiplexer {
         closed = true;
         for (var watcher : all) {
             watcher.closed = true;
-            if (!watcher.created.completeExceptionally(ActiveCalls.closedException()))
+            if (!watcher.created.completeExceptionally(ActiveCalls.closedException())) {
                 Threads.execute(watcher.listener::onClientClosed);
+            }
         }
         all.clear();
         if (stream != null) stream.abort("closed");

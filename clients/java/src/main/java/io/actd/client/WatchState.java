@@ -87,15 +87,15 @@ final class WatchState implements Watch {
         return inTime;
     }
 
-    /**
-     * @param complete false for a fragment, whose last revision may continue in the next response
-     */
+    /** @param complete false for a fragment, whose last revision may continue in the next response */
     void onChanges(List<Change> changes, boolean complete) {
         incompleteChanges.addAll(changes);
         if (incompleteChanges.isEmpty()) return;
         long last = incompleteChanges.get(incompleteChanges.size() - 1).revision();
         int whole = incompleteChanges.size();
-        if (!complete) while (whole > 0 && incompleteChanges.get(whole - 1).revision() == last) whole--;
+        if (!complete) {
+            while (whole > 0 && incompleteChanges.get(whole - 1).revision() == last) whole--;
+        }
         if (whole == 0) return;
         var batch = List.copyOf(incompleteChanges.subList(0, whole));
         incompleteChanges = new ArrayList<>(incompleteChanges.subList(whole, incompleteChanges.size()));

@@ -172,8 +172,9 @@ class ClusterFaultTest {
                 var key = "w/" + i;
                 writers.add(CompletableFuture.runAsync(() -> write(settings, key), Thread::startVirtualThread));
             }
-            for (int round = 0; round < ROUNDS; round++)
+            for (int round = 0; round < ROUNDS; round++) {
                 for (var fault : Fault.values()) inject(fault, store, watching);
+            }
             stopped = true;
             // A call that hangs would keep its writer from ending.
             for (var writer : writers) writer.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
@@ -183,10 +184,11 @@ class ClusterFaultTest {
                     keyValues.stream().anyMatch(keyValue -> keyValue.lease() == session.lease()),
                     "the session's key is gone");
             awaitChange(retry(() -> store.put("w/last", "")));
-            for (var keyValue : keyValues)
+            for (var keyValue : keyValues) {
                 assertTrue(
                         versions.getOrDefault(keyValue.key(), 0L) >= keyValue.version(),
                         () -> "events are missing for " + keyValue);
+            }
         }
     }
 
@@ -209,7 +211,9 @@ class ClusterFaultTest {
         retry(used::status);
     }
 
-    /** Checks all changes up to a revision. Versions of a key count its writes, so they must come as 1, 2, 3 and so on. */
+    /**
+     * Checks all changes up to a revision. Versions of a key count its writes, so they must come as 1, 2, 3 and so on.
+     */
     private void awaitChange(long revision) throws InterruptedException {
         while (receivedRevision < revision) {
             var change = received.poll(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);

@@ -61,10 +61,12 @@ class FaultTest extends ServerTest {
     @Test
     @Tag("slow")
     void endpointUrl_allowsUnderscoreAndRequiresValidPort() {
-        for (var url : List.of("http://no_such_host:2379", "no_such_host:2379"))
+        for (var url : List.of("http://no_such_host:2379", "no_such_host:2379")) {
             Timeouts.assertUnavailable("resolve host no_such_host", Settings.of(url), client -> client.get("b"));
-        for (var url : List.of("http://db1:99999", "http://db_1:99999", "http://db_1", "http://:2379"))
+        }
+        for (var url : List.of("http://db1:99999", "http://db_1:99999", "http://db_1", "http://:2379")) {
             assertThrows(IllegalArgumentException.class, () -> Settings.of(url), url);
+        }
     }
 
     @Test
@@ -108,15 +110,19 @@ class FaultTest extends ServerTest {
             for (int round = 0; round < 3; round++) {
                 client.get("connects"); // unlike a put, it is retried on etcd if it uses the closed connection
                 var puts = new ArrayList<CompletableFuture<Long>>();
-                for (int i = 0; i < 100; i++)
+                for (int i = 0; i < 100; i++) {
                     puts.add(client.async().put("once/" + round + "/" + i, "").toCompletableFuture());
+                }
                 puts.getFirst().join();
                 proxy.disconnect();
-                for (var put : puts) if (put.handle((ok, failure) -> failure).join() != null) unknown++;
+                for (var put : puts) {
+                    if (put.handle((ok, failure) -> failure).join() != null) unknown++;
+                }
             }
             if (target == ServerUnderTest.ACTD) assertEquals(0, unknown);
-            for (var written : store.get(Op.get(Keys.prefix("ns/once/"))).keyValues())
+            for (var written : store.get(Op.get(Keys.prefix("ns/once/"))).keyValues()) {
                 assertEquals(1, written.version());
+            }
         }
     }
 
@@ -127,10 +133,12 @@ class FaultTest extends ServerTest {
             ids.setClusterTime(System.currentTimeMillis() + skew);
             store.put("skew" + skew, "");
             assertEquals(1, store.get("skew" + skew).orElseThrow().version());
-            if (target == ServerUnderTest.ETCD) assertNull(ids.next());
-            else
+            if (target == ServerUnderTest.ETCD) {
+                assertNull(ids.next());
+            } else {
                 assertEquals(
                         System.currentTimeMillis(), RequestId.parse(ids.next()).unixMillis(), 3_600_000.0);
+            }
         }
     }
 

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The test plays the server, so that it decides which keep-alives are concurrent. It responds with the lease ID as the TTL. */
+/**
+ * The test plays the server, so that it decides which keep-alives are concurrent. It responds with the lease ID as the
+ * TTL.
+ */
 class KeepAliveTest {
     private record Received(long lease, StreamObserver<LeaseKeepAliveResponse> stream) {
         void respond() {
@@ -151,8 +154,9 @@ class KeepAliveTest {
                         .toList()
                         .forEach(grant -> leases.add(grant.join().getID()));
             }
-            for (var renewal : leases.stream().map(rpc::renewLease).toList())
+            for (var renewal : leases.stream().map(rpc::renewLease).toList()) {
                 assertEquals(Duration.ofSeconds(600), renewal.join());
+            }
         }
     }
 }

@@ -163,9 +163,10 @@ class SecurityTest {
             assertThrows(StoreException.class, () -> bare.put("a", "1"));
             assertThrows(StoreException.class, () -> withoutCa.put("a", "1"));
             assertThrows(StoreException.class, () -> store.put("a", "1"));
-            for (var file : new String[] {"crt", "key"})
+            for (var file : new String[] {"crt", "key"}) {
                 Files.move(
                         dir.resolve("client." + file), dir.resolve("own." + file), StandardCopyOption.REPLACE_EXISTING);
+            }
             Polling.await("the new certificate is used", Duration.ofMinutes(1), () -> {
                 try {
                     store.put("a", "2");

@@ -23,7 +23,9 @@ public enum ServerUnderTest {
         }
     }
 
-    /** Returns the settings for a client whose timeout is not under test. The default is too short for a busy machine. */
+    /**
+     * Returns the settings for a client whose timeout is not under test. The default is too short for a busy machine.
+     */
     public static Settings settings(String url) {
         return Settings.of(url).withTimeout(Duration.ofSeconds(30));
     }

@@ -73,7 +73,9 @@ class StoreTest extends ServerTest {
                     .then(job)
                     .otherwise(job, job)
                     .commit()
-                    .results()) keys.add(((Result.PutResult) result).key());
+                    .results()) {
+                keys.add(((Result.PutResult) result).key());
+            }
             assertEquals(
                     keys,
                     shop.getAll(prefix("jobs/")).keyValues().stream()
@@ -111,10 +113,14 @@ class StoreTest extends ServerTest {
             one.hasValue("y").not(),
             key("c/none").isAbsent(),
             prefix("c/none/").isAbsent()
-        }) assertTrue(store.when(holds).commit().succeeded(), holds::toString);
+        }) {
+            assertTrue(store.when(holds).commit().succeeded(), holds::toString);
+        }
         for (var fails : new Condition[] {
             one.isAbsent(), prefix("c/").isAbsent(), key("c/none").exists()
-        }) assertFalse(store.when(fails).commit().succeeded(), fails::toString);
+        }) {
+            assertFalse(store.when(fails).commit().succeeded(), fails::toString);
+        }
     }
 
     @Test
@@ -180,10 +186,12 @@ class StoreTest extends ServerTest {
     void negatedCondition_hasOppositeResult() {
         long revision = store.put("not/1", "x");
         var conditions = new ArrayList<Condition>();
-        for (var keys : List.of(key("not/1"), key("not/none"), prefix("not/"), prefix("not/none/")))
+        for (var keys : List.of(key("not/1"), key("not/none"), prefix("not/"), prefix("not/none/"))) {
             conditions.addAll(List.of(keys.exists(), keys.isAbsent()));
-        for (long bound = revision - 1; bound <= revision + 1; bound++)
+        }
+        for (long bound = revision - 1; bound <= revision + 1; bound++) {
             conditions.add(key("not/1").isOlderThan(bound));
+        }
         for (var condition : conditions) {
             boolean holds = store.when(condition).commit().succeeded();
             assertEquals(!holds, store.when(condition.not()).commit().succeeded(), condition::toString);
@@ -194,8 +202,9 @@ class StoreTest extends ServerTest {
 
     @Test
     void everyOrder_sortsByItsField() {
-        for (var write : List.of("b0", "c0", "a0", "a0", "a2", "c1", "b0", "b0", "b3", "c1"))
+        for (var write : List.of("b0", "c0", "a0", "a0", "a2", "c1", "b0", "b0", "b3", "c1")) {
             store.put("sort/" + write.charAt(0), write.substring(1));
+        }
         var expected = Map.of(
                 Op.Order.KEY,
                 "abc",

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Times, past changes and undo, through the client. Authentication is enabled, and {@code app} may access {@code app/}. */
+/**
+ * Times, past changes and undo, through the client. Authentication is enabled, and {@code app} may access {@code app/}.
+ */
 class TimeTravelTest {
     private static ServerUnderTest.Server server;
     private static Store root;
@@ -131,8 +133,9 @@ class TimeTravelTest {
             long then = 0;
             var value = new byte[1 << 20];
             new Random(1).nextBytes(value);
-            for (int i = 0; i < 5; i++)
+            for (int i = 0; i < 5; i++) {
                 then = store.put(Op.put(Bytes.of("k" + i), Bytes.of(value))).revision();
+            }
             long to = then;
             store.delete(Op.delete(Keys.all()));
             var failure = assertThrows(StoreException.class, () -> store.undo(Keys.all(), to, to + 1));
@@ -150,9 +153,10 @@ class TimeTravelTest {
             var steps = store.planUndo(Keys.all(), then);
             assertEquals(9, steps.size());
             long created = 0;
-            for (var step : steps)
+            for (var step : steps) {
                 created +=
                         store.undo(step.keys(), then, step.preview().revision()).created();
+            }
             assertEquals(140, created);
         }
     }

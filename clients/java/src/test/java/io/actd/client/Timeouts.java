@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.fail;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Tests that must wait for a timeout or a TTL begin with a short one, and get a longer one if the machine was too slow for it. */
+/**
+ * Tests that must wait for a timeout or a TTL begin with a short one, and get a longer one if the machine was too slow
+ * for it.
+ */
 public final class Timeouts {
     private static final Duration MAX = Duration.ofMinutes(1);
 
@@ -33,7 +36,9 @@ public final class Timeouts {
             try (var store = Store.connect(settings.withTimeout(timeout))) {
                 var failure = assertThrows(StoreException.class, () -> call.accept(store));
                 if (failure instanceof StoreUnavailableException
-                        && failure.getMessage().contains(reason)) return failure.getMessage();
+                        && failure.getMessage().contains(reason)) {
+                    return failure.getMessage();
+                }
                 if (timeout.multipliedBy(2).compareTo(MAX) > 0) fail("expected: " + reason, failure);
             }
         }

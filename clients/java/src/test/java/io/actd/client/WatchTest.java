@@ -247,8 +247,9 @@ class WatchTest extends ServerTest {
             client.watch(prefix("filter/"), WatchOptions.fromNow().onlyPuts(), puts);
             client.watch(prefix("filter/"), WatchOptions.fromNow().onlyDeletes(), deletes);
             proxy.disconnect();
-            for (var listener : List.of(puts, deletes))
+            for (var listener : List.of(puts, deletes)) {
                 assertEquals(List.of("interrupted", "resumed"), List.of(listener.next(), listener.next()));
+            }
             store.put("filter/1", "1");
             store.delete("filter/1");
             store.put("filter/2", "2");

@@ -91,8 +91,9 @@ public final class ActdCluster {
     public ActdMember leader() {
         long deadline = System.nanoTime() + LEADER_TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
-            for (var member : members)
+            for (var member : members) {
                 if (member.isLeader() && (members.size() == 1 || !member.isPartitioned())) return member;
+            }
             LockSupport.parkNanos(1_000_000);
         }
         throw new IllegalStateException("no leader was elected");

@@ -41,7 +41,8 @@ final class ActdExtension
             throw new ExtensionConfigurationException(
                     "@ActdTest runs members inside this JVM, and they require Java 21 or newer, but this is Java "
                             + Runtime.version().feature()
-                            + ". Run the tests on a newer JDK (Maven: -Djvm=JDK/bin/java); they can still be compiled for Java 17.");
+                            + ". Run the tests on a newer JDK (Maven: -Djvm=JDK/bin/java);"
+                            + " they can still be compiled for Java 17.");
         }
         if (isNested(context) || context.getStore(NAMESPACE).get(context.getRequiredTestClass()) != null) return;
         context.getStore(NAMESPACE).put(context.getRequiredTestClass(), "started");

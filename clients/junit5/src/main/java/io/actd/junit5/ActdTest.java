@@ -10,8 +10,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Gives a test class its own real store, at revision 1 and without keys, leases or users. Methods and constructors can have parameters of the
- * types {@link ActdCluster} and {@link io.actd.client.Store}. Nested classes share the store of their enclosing class.
+ * Gives a test class its own real store, at revision 1 and without keys, leases or users. Methods and constructors can
+ * have parameters of the types {@link ActdCluster} and {@link io.actd.client.Store}. Nested classes share the store of
+ * their enclosing class.
  *
  * <p>After each test the cluster is {@linkplain ActdCluster#heal healed}, and keeps its data. If the test has changed
  * the membership, the alarms or whether authentication is enabled, an empty cluster with the same URLs replaces it.

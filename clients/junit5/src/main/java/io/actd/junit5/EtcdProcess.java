@@ -28,8 +28,9 @@ final class EtcdProcess implements Server {
         command.addAll(MemberFlags.arguments(flags));
         command.add("--listen-client-urls=" + url);
         process = new ExternalMember(command, Map.of(), Path.of(flags.get("data-dir") + ".log"));
-        if (!process.awaitReadyOrExit())
+        if (!process.awaitReadyOrExit()) {
             throw new IOException("etcd did not start: " + process.log().tail(30));
+        }
     }
 
     private boolean responseContains(String path, String text) {

@@ -2,7 +2,9 @@ package io.actd.junit5;
 
 import java.time.Duration;
 
-/** A running member: {@code io.actd.junit5.server.EmbeddedServer} in the other class loader, or an {@link EtcdProcess}. */
+/**
+ * A running member: {@code io.actd.junit5.server.EmbeddedServer} in the other class loader, or an {@link EtcdProcess}.
+ */
 interface Server {
     String url();
 

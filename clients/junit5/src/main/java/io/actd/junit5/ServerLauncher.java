@@ -38,7 +38,9 @@ final class ServerLauncher implements AutoCloseable {
         for (var jar : jars(dir)) urls.add(preferCompleteJar(jar));
         urls.add(ServerLauncher.class.getProtectionDomain().getCodeSource().getLocation());
         classes = new URLClassLoader("actd", urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
-            /** Hides manifests. Pekko reads them to compare versions, which takes long and is not needed for these jars. */
+            /**
+             * Hides manifests. Pekko reads them to compare versions, which takes long and is not needed for these jars.
+             */
             @Override
             public Enumeration<URL> findResources(String name) throws IOException {
                 return name.equals(JarFile.MANIFEST_NAME) ? Collections.emptyEnumeration() : super.findResources(name);
@@ -47,8 +49,8 @@ final class ServerLauncher implements AutoCloseable {
     }
 
     /**
-     * The bundled jar of RocksDB has native libraries for only some platforms. If the test's class path has the complete jar of the
-     * same version, this returns that one. For any other jar, it returns the argument.
+     * The bundled jar of RocksDB has native libraries for only some platforms. If the test's class path has the
+     * complete jar of the same version, this returns that one. For any other jar, it returns the argument.
      */
     private static URL preferCompleteJar(Path bundled) throws IOException {
         var name = bundled.getFileName().toString();
@@ -56,7 +58,9 @@ final class ServerLauncher implements AutoCloseable {
             var loader = ServerLauncher.class.getClassLoader();
             for (var found : Collections.list(loader.getResources("org/rocksdb/RocksDB.class"))) {
                 if (found.openConnection() instanceof JarURLConnection jar
-                        && jar.getJarFileURL().getPath().endsWith("/" + name)) return jar.getJarFileURL();
+                        && jar.getJarFileURL().getPath().endsWith("/" + name)) {
+                    return jar.getJarFileURL();
+                }
             }
         }
         return bundled.toUri().toURL();

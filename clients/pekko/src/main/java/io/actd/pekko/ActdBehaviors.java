@@ -52,10 +52,11 @@ public final class ActdBehaviors {
                     .run(actor.system());
             actor.ended().thenRun(running.first()::shutdown);
             running.second().whenComplete((done, failure) -> {
-                if (failure instanceof StoreException cause)
+                if (failure instanceof StoreException cause) {
                     actor.send(() -> {
                         throw cause;
                     });
+                }
             });
         });
     }

@@ -18,12 +18,12 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Looks up services in the {@link ServiceRegistry}: {@code pekko.discovery.method = actd}. Lookups are served from a cache
- * that a watch keeps up to date. They fail until the cache is loaded, because an empty result would mean that the service
- * has no address.
+ * Looks up services in the {@link ServiceRegistry}: {@code pekko.discovery.method = actd}. Lookups are served from a
+ * cache that a watch keeps up to date. They fail until the cache is loaded, because an empty result would mean that the
+ * service has no address.
  *
- * <p>A lookup with a port name reads the service {@code _PORT._PROTOCOL.NAME}, the name that {@code pekko-dns} queries for
- * it (RFC 2782). The default protocol is {@code tcp}.
+ * <p>A lookup with a port name reads the service {@code _PORT._PROTOCOL.NAME}, the name that {@code pekko-dns} queries
+ * for it (RFC 2782). The default protocol is {@code tcp}.
  */
 public final class ActdDiscovery extends ServiceDiscovery {
     private final ServiceRegistry registry;

@@ -14,9 +14,9 @@ import org.apache.pekko.event.LoggingAdapter;
  * pekko.management.health-checks.readiness-checks.actd = "io.actd.pekko.ActdHealthCheck"
  * }</pre>
  *
- * <p>The check is a linearizable read under {@code actd.prefix}. It therefore fails if no member is reachable, the store
- * has no quorum, or access is denied. During an outage of the store it fails on all nodes, so do not use it for liveness.
- * It also fails while the node {@linkplain ActdStore#shutDownOnRestore shuts down after a restore}.
+ * <p>The check is a linearizable read under {@code actd.prefix}. It therefore fails if no member is reachable, the
+ * store has no quorum, or access is denied. During an outage of the store it fails on all nodes, so do not use it for
+ * liveness. It also fails while the node {@linkplain ActdStore#shutDownOnRestore shuts down after a restore}.
  */
 public final class ActdHealthCheck implements Supplier<CompletionStage<Boolean>> {
     private final ActdStore store;

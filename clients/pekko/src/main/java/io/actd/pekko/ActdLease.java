@@ -187,9 +187,10 @@ public final class ActdLease extends Lease {
                 });
         CompletableFuture.delayedExecutor(remaining(deadline).toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> {
-                    if (!decided.getAndSet(true))
+                    if (!decided.getAndSet(true)) {
                         response.completeExceptionally(
                                 new LeaseTimeoutException(key + ": the store did not respond within " + timeout));
+                    }
                 });
         return response;
     }
@@ -208,8 +209,9 @@ public final class ActdLease extends Lease {
                     var found = done.getResult(0).first();
                     if (found.isEmpty()) return put(session, value, null, deadline); // free by now
                     var other = found.get().asString();
-                    if (other.equals(value))
+                    if (other.equals(value)) {
                         return CompletableFuture.completedStage(true); // the first response was lost
+                    }
                     return owner(other).equals(settings.ownerName())
                             ? put(session, value, found.get(), deadline)
                             : CompletableFuture.completedStage(false);
@@ -226,7 +228,8 @@ public final class ActdLease extends Lease {
     }
 
     /**
-     * Calls the callback when the lease is lost: with the session, or because the key was deleted or taken by another process.
+     * Calls the callback when the lease is lost: with the session, or because the key was deleted or taken by another
+     * process.
      */
     private void follow(Acquisition acquisition) {
         Consumer<Session.State> onState = state -> {
@@ -242,8 +245,9 @@ public final class ActdLease extends Lease {
         var listener = new WatchListener() {
             @Override
             public void onChange(Change change) {
-                if (change.value().filter(Bytes.of(acquisition.value)::equals).isEmpty())
+                if (change.value().filter(Bytes.of(acquisition.value)::equals).isEmpty()) {
                     onLost(acquisition, "its key was deleted or overwritten");
+                }
             }
 
             @Override
@@ -314,7 +318,9 @@ public final class ActdLease extends Lease {
                 if (resolver != null
                         && (acquisition != null || borrowed != null)
                         && System.nanoTime() - confirmedNanos
-                                < resolver.retention().toNanos()) return NO;
+                                < resolver.retention().toNanos()) {
+                    return NO;
+                }
                 var lent = borrowed;
                 if (lent != null) store.session().thenAccept(session -> deleteWithRetries(session, loan, lent));
                 borrowed = null;

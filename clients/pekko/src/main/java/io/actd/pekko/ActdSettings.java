@@ -80,18 +80,21 @@ record ActdSettings(Settings client, String prefix, String servicePrefix, Durati
         var name = config.getString(path);
         if (name.isEmpty()) return Optional.empty();
         // The error must not repeat the value, which may be a private key.
-        if (name.contains("-----BEGIN"))
+        if (name.contains("-----BEGIN")) {
             throw new IllegalArgumentException("it must be the name of a PEM file, not its content");
+        }
         var file = Path.of(name);
-        if (!Files.isReadable(file) || Files.isDirectory(file))
+        if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new IllegalArgumentException("cannot read the file " + file.toAbsolutePath());
+        }
         return Optional.of(file);
     }
 
     private static Duration duration(Config config, String path, Duration minimum) {
         var duration = config.getDuration(path);
-        if (duration.compareTo(minimum) < 0)
+        if (duration.compareTo(minimum) < 0) {
             throw new IllegalArgumentException("it must be at least " + minimum.toMillis() + " ms");
+        }
         return duration;
     }
 }

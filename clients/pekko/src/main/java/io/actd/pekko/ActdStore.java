@@ -88,11 +88,12 @@ public final class ActdStore implements Extension {
         // Opens a session now to log configuration errors early: lease-majority
         // first needs the store when the network has split.
         session().whenComplete((opened, failure) -> {
-            if (failure != null)
+            if (failure != null) {
                 log.error(
                         "failed to open a session with the store at {}: {}",
                         store.settings().endpoints(),
                         failure);
+            }
         });
     }
 
@@ -122,8 +123,9 @@ public final class ActdStore implements Extension {
     }
 
     /**
-     * From now on, shuts the actor system down if the store is restored from a backup, and reads from the store once per
-     * second to notice that. The persistence plugins call this, because entities would keep state that the store has lost.
+     * From now on, shuts the actor system down if the store is restored from a backup, and reads from the store once
+     * per second to notice that. The persistence plugins call this, because entities would keep state that the store
+     * has lost.
      */
     public void shutDownOnRestore() {
         if (!shutsDownOnRestore.getAndSet(true)) pollLater();
@@ -139,15 +141,17 @@ public final class ActdStore implements Extension {
     private void onRestore(String evidence) {
         if (!shutsDownOnRestore.get() || restored.getAndSet(true)) return;
         log.error(
-                "shutting down: the store was restored from a backup or recreated ({}), so entities may have state that it has lost",
+                "shutting down: the store was restored from a backup or recreated"
+                        + " ({}), so entities may have state that it has lost",
                 evidence);
         system.dispatcher().execute(() -> CoordinatedShutdown.get(system).run(new StoreRestored()));
     }
 
     /** Throws an {@link IllegalStateException} if {@link #shutDownOnRestore} has noticed a restore. */
     public void checkNotRestored() {
-        if (restored.get())
+        if (restored.get()) {
             throw new IllegalStateException("the store was restored from a backup, so this node must restart");
+        }
     }
 
     /** The session that all leases of this node share; a new one if the last was lost. */

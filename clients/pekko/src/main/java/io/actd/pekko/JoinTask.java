@@ -203,8 +203,9 @@ final class JoinTask implements Extension {
             seedNodes = addresses;
         }
         up.await(JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        if (!isAdmitted())
+        if (!isAdmitted()) {
             warnRateLimited("cannot join cluster " + name + ": no node has admitted " + self + ": " + addresses);
+        }
     }
 
     /** Keeps this node's key registered, so that other nodes find the cluster. */
@@ -231,7 +232,8 @@ final class JoinTask implements Extension {
                 }
                 if (!registered.succeeded()) {
                     log.error(
-                            "shutting down: another cluster {} was bootstrapped while this node could not reach the store",
+                            "shutting down: another cluster {} was bootstrapped while"
+                                    + " this node could not reach the store",
                             name);
                     CoordinatedShutdown.get(system).run(new ClusterReplaced(name));
                     return;

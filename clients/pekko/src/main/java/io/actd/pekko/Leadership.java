@@ -2,7 +2,9 @@ package io.actd.pekko;
 
 import io.actd.client.recipes.LockHandle;
 
-/** What {@link ActdBehaviors#withLeadership} tells an actor. The two events alternate, starting with {@link Acquired}. */
+/**
+ * What {@link ActdBehaviors#withLeadership} tells an actor. The two events alternate, starting with {@link Acquired}.
+ */
 public sealed interface Leadership {
     /**
      * The actor is the leader.

@@ -6,9 +6,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Infers from the headers of a client's responses that the store was restored from a backup or recreated. Thread-safe. */
+/**
+ * Infers from the headers of a client's responses that the store was restored from a backup or recreated. Thread-safe.
+ */
 final class RestoreDetector implements CallInterceptor {
-    /** A larger step between two responses is taken for {@code --bump-revision}, which is usually ten times as large. */
+    /**
+     * A larger step between two responses is taken for {@code --bump-revision}, which is usually ten times as large.
+     */
     private static final long MAX_REVISION_STEP = 100_000_000;
 
     private final Consumer<String> onRestore;
@@ -40,9 +44,11 @@ final class RestoreDetector implements CallInterceptor {
     private synchronized @Nullable String check(long clusterId, long revision, long minRevision) {
         long previous = highestRevision;
         String evidence = null;
-        if (previous > 0 && clusterId != knownClusterId) evidence = "its cluster ID has changed";
-        else if (revision < minRevision || (previous > 0 && revision - previous > MAX_REVISION_STEP))
+        if (previous > 0 && clusterId != knownClusterId) {
+            evidence = "its cluster ID has changed";
+        } else if (revision < minRevision || (previous > 0 && revision - previous > MAX_REVISION_STEP)) {
             evidence = "its revision went from " + previous + " to " + revision;
+        }
         knownClusterId = clusterId;
         highestRevision = evidence == null ? Math.max(previous, revision) : revision;
         return evidence;

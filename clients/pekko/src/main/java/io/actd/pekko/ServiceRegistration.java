@@ -21,9 +21,9 @@ public final class ServiceRegistration {
     private ServiceRegistration() {}
 
     /**
-     * Registers {@code host:port} under a service's name. Completed when others can find the service. When the actor system shuts
-     * down, the address is removed before the service stops. Fails with {@link IllegalArgumentException} if the name
-     * is not a DNS name, or the host or the port is malformed.
+     * Registers {@code host:port} under a service's name. Completed when others can find the service. When the actor
+     * system shuts down, the address is removed before the service stops. Fails with {@link IllegalArgumentException}
+     * if the name is not a DNS name, or the host or the port is malformed.
      */
     public static CompletionStage<Done> of(ClassicActorSystemProvider system, String service, String host, int port) {
         var store = ActdStore.get(system);
@@ -41,15 +41,17 @@ public final class ServiceRegistration {
                 Threads::execute);
     }
 
-    /** Like {@link #of}, but only lookups with this port name, and the protocol {@code tcp} or none, find the address. */
+    /**
+     * Like {@link #of}, but only lookups with this port name, and the protocol {@code tcp} or none, find the address.
+     */
     public static CompletionStage<Done> ofNamedPort(
             ClassicActorSystemProvider system, String service, String portName, String host, int port) {
         return of(system, name(service, Optional.of(portName), Optional.empty()), host, port);
     }
 
     /**
-     * Registers the address of this node's Pekko Management under the name and port name that Cluster Bootstrap is configured
-     * to look up. By default, that is {@code order-service} for the actor system {@code Order_Service}.
+     * Registers the address of this node's Pekko Management under the name and port name that Cluster Bootstrap is
+     * configured to look up. By default, that is {@code order-service} for the actor system {@code Order_Service}.
      *
      * @throws com.typesafe.config.ConfigException.Missing if Cluster Bootstrap is not on the class path
      */
@@ -66,7 +68,10 @@ public final class ServiceRegistration {
         return of(system, name(service, setting(config, "port-name"), setting(config, "protocol")), host, port);
     }
 
-    /** Returns the name in the registry. Takes no {@code Lookup}, because a service that only registers may lack pekko-discovery. */
+    /**
+     * Returns the name in the registry. Takes no {@code Lookup}, because a service that only registers may lack
+     * pekko-discovery.
+     */
     static String name(String service, Optional<String> portName, Optional<String> protocol) {
         return portName.map(port -> "_" + port + "._" + protocol.orElse("tcp") + ".")
                         .orElse("")

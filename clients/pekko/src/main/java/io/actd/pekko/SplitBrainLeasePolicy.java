@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>That node decides the next split with its lease, but releases it at the time set by the earlier split. The
- *     other side could then acquire it, and both sides would survive. The lease is therefore retained after each
- *     decision.
+ *       other side could then acquire it, and both sides would survive. The lease is therefore retained after each
+ *       decision.
  *   <li>Another node of the same side may be the leader by now. If it were denied the lease, it would down its side, as
- *     the other side does. It may therefore borrow the lease for one decision.
+ *       the other side does. It may therefore borrow the lease for one decision.
  * </ul>
  *
  * @param retention how long the lease is retained after a decision
@@ -38,8 +38,9 @@ record SplitBrainLeasePolicy(ActorSystem system, Duration retention) {
         var state = Cluster.get(system).state();
         var side = new HashSet<String>();
         for (var member : state.getMembers()) {
-            if (!state.getUnreachable().contains(member) || state.getSeenBy().contains(member.address()))
+            if (!state.getUnreachable().contains(member) || state.getSeenBy().contains(member.address())) {
                 side.add(member.address().hostPort());
+            }
         }
         return side;
     }

@@ -10,10 +10,10 @@ import org.apache.pekko.actor.Extension;
  * Fails the start of an actor system that could not use the store.
  *
  * <ul>
- *   <li>An unsupported version of Pekko causes an {@link IllegalStateException}. Otherwise a linkage error would stop the
- *       application later.
+ *   <li>An unsupported version of Pekko causes an {@link IllegalStateException}. Otherwise a linkage error would stop
+ *       the application later.
  *   <li>An invalid setting causes a {@link com.typesafe.config.ConfigException}. Otherwise it would be noticed only
- *     when the first plugin needs the store, and would fail only the actor of that plugin.
+ *       when the first plugin needs the store, and would fail only the actor of that plugin.
  * </ul>
  */
 public final class StartupCheck extends AbstractExtensionId<Extension> {
@@ -30,8 +30,9 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
         }
         var config = system.settings().config();
         for (var path : List.of("pekko.persistence.journal.plugin", "pekko.persistence.snapshot-store.plugin")) {
-            if (config.hasPath(path) && config.getString(path).startsWith("actd."))
+            if (config.hasPath(path) && config.getString(path).startsWith("actd.")) {
                 requirePekko1(system, config.getString(path));
+            }
         }
         ActdSettings.of(config);
         return new Extension() {};
@@ -44,8 +45,9 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
      */
     public static void requirePekko1(ActorSystem system, String plugin) {
         var version = system.settings().ConfigVersion();
-        if (!version.startsWith("1."))
+        if (!version.startsWith("1.")) {
             throw new IllegalStateException(
                     plugin + " requires Apache Pekko 1.x, but the class path has Pekko " + version);
+        }
     }
 }

@@ -9,7 +9,9 @@ public sealed interface WatchEvent {
     /** The store revision that the copy has after this event. */
     long revision();
 
-    /** All watched keys that exist at a revision, in key order. They replace everything that earlier events reported. */
+    /**
+     * All watched keys that exist at a revision, in key order. They replace everything that earlier events reported.
+     */
     record Snapshot(List<KeyValue> keyValues, long revision) implements WatchEvent {
         /** Copies the list. */
         public Snapshot {

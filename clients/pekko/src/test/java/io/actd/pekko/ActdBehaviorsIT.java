@@ -114,8 +114,9 @@ class ActdBehaviorsIT {
             for (int i = 0; i < 22; i++) store.put("b/1", "x".repeat(1 << 20));
             Watchers.await(cluster, 0);
         }));
-        for (int i = 1; i <= 22; i++)
+        for (int i = 1; i <= 22; i++) {
             assertEquals(start + i, expect(WatchEvent.Changed.class).revision());
+        }
     }
 
     @Test

@@ -40,8 +40,9 @@ class ClusterJoinIT {
 
     private static void terminate(List<ActorSystem> systems) {
         systems.forEach(ActorSystem::terminate);
-        for (var system : systems)
+        for (var system : systems) {
             system.getWhenTerminated().toCompletableFuture().join();
+        }
     }
 
     private static void await(BooleanSupplier condition) {
@@ -64,8 +65,9 @@ class ClusterJoinIT {
         int nodes = 5;
         for (int round = 0; round < Integer.getInteger("join.rounds", 1); round++) {
             var systems = new ArrayList<ActorSystem>();
-            for (int i = 0; i < nodes; i++)
+            for (int i = 0; i < nodes; i++) {
                 systems.add(TestActorSystems.start(store.endpoints(), "actd.join.name = round" + round));
+            }
             try {
                 var joined = systems.stream()
                         .map(system -> ClusterJoin.cluster(system).toCompletableFuture())
@@ -168,8 +170,9 @@ class ClusterJoinIT {
     void extensionEntry_formsTheClusterWithoutCode(ActdCluster cluster) throws Exception {
         var systems = new ArrayList<ActorSystem>();
         try {
-            for (int i = 0; i < 2; i++)
+            for (int i = 0; i < 2; i++) {
                 systems.add(TestActorSystems.start(cluster.endpoints(), EXTENSION + "actd.join.name = entry"));
+            }
             for (var system : systems) await(() -> members(system) == 2);
             for (var system : systems) {
                 ClusterJoin.cluster(system).toCompletableFuture().get(60, TimeUnit.SECONDS);
@@ -239,7 +242,9 @@ class ClusterJoinIT {
                     .toCompletableFuture()
                     .get()
                     .getAddresses()
-                    .isEmpty()) LockSupport.parkNanos(1_000_000);
+                    .isEmpty()) {
+                LockSupport.parkNanos(1_000_000);
+            }
         } finally {
             terminate(List.of(system));
         }

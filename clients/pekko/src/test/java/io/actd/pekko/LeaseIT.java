@@ -65,8 +65,9 @@ class LeaseIT {
 
     private static void acquireSoon(Lease lease) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!done(lease.acquire().exceptionally(slow -> false)))
+        while (!done(lease.acquire().exceptionally(slow -> false))) {
             assertTrue(System.nanoTime() < deadline, "not free");
+        }
     }
 
     @Test
@@ -141,8 +142,9 @@ class LeaseIT {
         assertTrue(done(owner.acquire()));
         assertFalse(done(leader.acquire()), "they are not in one cluster yet");
 
-        for (var system : new ActorSystem[] {one, two})
+        for (var system : new ActorSystem[] {one, two}) {
             ClusterJoin.cluster(system).toCompletableFuture().get();
+        }
         assertFalse(done(leader.acquire()), "it has decided while it did not reach the owner");
         assertFalse(leader.checkLease());
         assertTrue(done(leader.acquire()));

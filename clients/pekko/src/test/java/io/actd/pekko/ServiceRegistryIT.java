@@ -179,10 +179,11 @@ class ServiceRegistryIT {
                 ServiceRegistration.ofContactPoint(node, "127.0.0.1", port);
                 ClusterBootstrap.get(node).start();
             }
-            for (var node : nodes)
+            for (var node : nodes) {
                 Polling.await("two members", LONG, () -> Optional.of(
                                 Cluster.get(node).state().members().size())
                         .filter(size -> size == 2));
+            }
         } finally {
             nodes.forEach(ActorSystem::terminate);
             nodes.forEach(ServiceRegistryIT::terminate);

@@ -175,10 +175,13 @@ class SplitBrainIT {
     /** Checks that no two singletons overlapped; one that still runs counts as well. */
     private synchronized void assertNoOverlappingSingletons() {
         var all = new ArrayList<>(periods);
-        for (var node : nodes) if (node.since != 0) all.add(new SingletonPeriod(node.since, Long.MAX_VALUE));
+        for (var node : nodes) {
+            if (node.since != 0) all.add(new SingletonPeriod(node.since, Long.MAX_VALUE));
+        }
         all.sort(Comparator.comparingLong(SingletonPeriod::from));
-        for (int i = 1; i < all.size(); i++)
+        for (int i = 1; i < all.size(); i++) {
             assertTrue(all.get(i - 1).until <= all.get(i).from, "two singletons at the same time");
+        }
     }
 
     /** @param victim the node that is killed, or alone on its side of the split */

@@ -131,7 +131,9 @@ final class AuditFile implements AuditSink, AutoCloseable {
                 }
                 synchronized (this) {
                     if (closed) {
-                        for (byte each : chunk) if (each == '\n') dropped++;
+                        for (byte each : chunk) {
+                            if (each == '\n') dropped++;
+                        }
                         return;
                     }
                     pause(RETRY_MILLIS);

@@ -53,7 +53,10 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
         return kind != null && kinds.contains(kind);
     }
 
-    /** Starts the record of a request, unless its kind is not recorded. It finds the user now, because the token may expire. */
+    /**
+     * Starts the record of a request, unless its kind is not recorded. It finds the user now, because the token may
+     * expire.
+     */
     @Nullable
     Entry begin(RpcMethod<?> method, Operation operation, Call call) {
         return records(operation.policy().audit()) ? new Entry(method, operation.request(), call) : null;
@@ -61,8 +64,9 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
 
     @Override
     public void onEvent(MemberEvent event) {
-        if (event instanceof MemberEvent.FromExtension(MembershipEvent change) && records(AuditKind.ADMIN))
+        if (event instanceof MemberEvent.FromExtension(MembershipEvent change) && records(AuditKind.ADMIN)) {
             write(change);
+        }
     }
 
     private void write(MembershipEvent event) {

@@ -22,7 +22,10 @@ final class AuditRecord implements Closeable {
 
     private static final int MAX_TEXT_BYTES = 1 << 10;
 
-    /** The parser of requests limits their depth. Jackson's own limit is lower, and would lose the record of a deeply nested txn. */
+    /**
+     * The parser of requests limits their depth. Jackson's own limit is lower, and would lose the record of a deeply
+     * nested txn.
+     */
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamWriteConstraints(StreamWriteConstraints.builder()
                     .maxNestingDepth(Integer.MAX_VALUE)
@@ -59,8 +62,8 @@ final class AuditRecord implements Closeable {
     }
 
     /**
-     * Writes UTF-8 as a string, and other bytes as {@code {"base64":"…"}}. Either is truncated to 1 KiB and then carries the
-     * SHA-256 of the whole value.
+     * Writes UTF-8 as a string, and other bytes as {@code {"base64":"…"}}. Either is truncated to 1 KiB and then
+     * carries the SHA-256 of the whole value.
      */
     void text(ByteString text) throws IOException {
         int end = Math.min(text.size(), MAX_TEXT_BYTES);

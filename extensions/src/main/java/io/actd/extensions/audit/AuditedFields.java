@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Writes the audited fields of a request. Only the fields on an allowlist are recorded, so that a new field cannot leak a value
- * or a password. {@code AuditedFieldsTest} fails until each field of a new request is either listed here or left out on purpose.
+ * Writes the audited fields of a request. Only the fields on an allowlist are recorded, so that a new field cannot leak
+ * a value or a password. {@code AuditedFieldsTest} fails until each field of a new request is either listed here or
+ * left out on purpose.
  */
 public final class AuditedFields {
     private static final Set<String> ALLOWLIST = Set.of(

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pairs the requests of one stream with their responses for the audit log. A request is paired with the next response;
- * a watch create request with the next response that has {@code created} set. When the stream closes, the first pending request gets its status;
- * later ones, which may have taken effect, count as cancelled.
+ * a watch create request with the next response that has {@code created} set. When the stream closes, the first pending
+ * request gets its status; later ones, which may have taken effect, count as cancelled.
  */
 final class AuditedStream implements CallListener.Observer {
     private static final int SMALL_BYTES = 512;

@@ -1,9 +1,9 @@
 /**
- * The audit log: one line of JSON for each request of a client, and for each change of managed membership. It never contains values,
- * passwords or tokens.
+ * The audit log: one line of JSON for each request of a client, and for each change of managed membership. It never
+ * contains values, passwords or tokens.
  *
- * <p>{@code AuditLog} listens to the calls and builds the lines, {@code AuditedFields} decides which fields of a request they show, and
- * {@code AuditFile} writes them.
+ * <p>{@code AuditLog} listens to the calls and builds the lines, {@code AuditedFields} decides which fields of a
+ * request they show, and {@code AuditFile} writes them.
  */
 @NullMarked
 package io.actd.extensions.audit;

@@ -13,8 +13,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * Serves ReadLog from a member's WAL. A snapshot and the entries after it determine all replicated state, so a backup that
- * has both needs to know no command and no table. Thread-safe.
+ * Serves ReadLog from a member's WAL. A snapshot and the entries after it determine all replicated state, so a backup
+ * that has both needs to know no command and no table. Thread-safe.
  */
 public final class AppliedLog {
     private static final int PAGE_BYTES = 1 << 20;

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Returns a page of the entries that this member has applied, for a continuous backup. If the request tells the age of the backup, the
- * request is also published as an event, so that other extensions can report that age.
+ * Returns a page of the entries that this member has applied, for a continuous backup. If the request tells the age of
+ * the backup, the request is also published as an event, so that other extensions can report that age.
  */
 public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer<Message> publisher)
         implements Procedure, RootOperation {

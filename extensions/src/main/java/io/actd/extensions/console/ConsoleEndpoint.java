@@ -127,11 +127,12 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
     @Override
     public void onListening(List<String> urls) {
         for (var url : urls) {
-            if (url.startsWith("http"))
+            if (url.startsWith("http")) {
                 log.atInfo()
                         .addKeyValue("url", url + "/ui/")
                         .addArgument(new TerminalText("  Console         " + url + "/ui/"))
                         .log("serving the web console");
+            }
         }
     }
 
@@ -145,8 +146,9 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
         var path = request.getUri().getPathString();
         // Only browsers are redirected from the root. Other clients get 404, as from etcd.
         if (path.equals("/") && !header(request, "Accept").contains("text/html")) return HttpResponses.notFound();
-        if (!List.of(HttpMethods.GET, HttpMethods.HEAD).contains(request.method()))
+        if (!List.of(HttpMethods.GET, HttpMethods.HEAD).contains(request.method())) {
             return HttpResponses.methodNotAllowed();
+        }
         // The location is relative, so that it also works behind a proxy that adds a prefix.
         if (!path.startsWith("/ui/")) return HttpResponses.redirect("ui/", false);
         return file(request, path.equals("/ui/") ? "index.html" : path.substring("/ui/".length()));

@@ -7,7 +7,8 @@ import io.actd.extensions.MemberSetup;
 public final class ConsoleExtension implements Extension {
     @Override
     public void setUp(MemberSetup setup) {
-        if (setup.flags().bool("enable-console"))
+        if (setup.flags().bool("enable-console")) {
             setup.addHttpHandler(processor -> new ConsoleEndpoint(processor.system()));
+        }
     }
 }

@@ -63,18 +63,19 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
             found.add("no-quorum", "There is no quorum")
                     .setCritical(true)
                     .setEvidence(evidence + " " + survivors.describe())
-                    .setAdvice(
-                            "Start or reconnect the missing voters. If they are running, ask them too: they may have a quorum without "
-                                    + cluster.observer()
-                                    + ". Only if their data is lost for good, restore a backup, or stop all members and start "
-                                    + survivors.mostApplied().map(cluster::name).orElse("one")
-                                    + " once with --force-new-cluster.");
+                    .setAdvice("Start or reconnect the missing voters. If they are running, ask"
+                            + " them too: they may have a quorum without "
+                            + cluster.observer()
+                            + ". Only if their data is lost for good, restore a"
+                            + " backup, or stop all members and start "
+                            + survivors.mostApplied().map(cluster::name).orElse("one")
+                            + " once with --force-new-cluster.");
         } else {
             found.add("no-leader", "There is no leader")
                     .setCritical(true)
                     .setEvidence(evidence)
-                    .setAdvice(
-                            "If this lasts longer than an election, check the voters' disks and the connections between their peer URLs.");
+                    .setAdvice("If this lasts longer than an election, check the voters' disks"
+                            + " and the connections between their peer URLs.");
         }
     }
 
@@ -126,10 +127,13 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
         var age = duration(Math.max(0, cluster.unixMillis() - delete.unixMillis()));
         var flags = (delete.journal() ? "--by-revision --from " : "--to ") + delete.afterRevision() + " --deletes-only";
         var remedy = delete.journal()
-                ? "Some belong to a Pekko journal, whose offsets an undo cannot restore. If this was a mistake, stop the application, and restore a backup of the cluster to revision "
+                ? "Some belong to a Pekko journal, whose offsets an undo cannot restore. If this was a"
+                        + " mistake, stop the application, and restore a backup of the cluster to revision "
                         + delete.afterRevision()
                         + ". Without a backup, see --allow-protected of actdctl undo before the next compaction."
-                : "If this was a mistake, undo it before the next compaction, which may be an automatic one. The command changes no key that exists. It also brings back older keys that were deleted later, so read its preview before you confirm.";
+                : "If this was a mistake, undo it before the next compaction, which may be an automatic"
+                        + " one. The command changes no key that exists. It also brings back older keys that were"
+                        + " deleted later, so read its preview before you confirm.";
         var argument = prefix == null ? "PREFIX" : quoted(prefix);
         found.add(
                         "mass-delete",
@@ -161,14 +165,15 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                         .addCommands("actdctl defrag --cluster")
                         .addCommands("actdctl alarm disarm"));
         alarm(AlarmType.CORRUPT, "Alarm CORRUPT blocks all writes").ifPresent(finding -> {
-            if (cluster.status().getMembersCount() == 1)
+            if (cluster.status().getMembersCount() == 1) {
                 finding.setAdvice(
                                 "If the member has logged damaged data, restore a backup. Otherwise disarm the alarm.")
                         .addCommands("actdctl alarm disarm");
-            else
-                finding.setAdvice(
-                                "Compare the hashes, and replace any member that differs. Disarm the alarm once they are equal.")
+            } else {
+                finding.setAdvice("Compare the hashes, and replace any member that differs."
+                                + " Disarm the alarm once they are equal.")
                         .addCommands("actdctl endpoint hashkv --cluster");
+            }
         });
     }
 
@@ -202,8 +207,8 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
         found.add("frequent-elections", "The leader changes often")
                 .setEvidence(count + " elections in the last " + duration(ELECTION_PERIOD.toMillis())
                         + " followed the failure of a leader.")
-                .setAdvice(
-                        "Look for crashes, slow disks, packet loss and a lack of CPU. If pauses are unavoidable, restart all members with a longer timeout.")
+                .setAdvice("Look for crashes, slow disks, packet loss and a lack of CPU. If pauses are"
+                        + " unavoidable, restart all members with a longer timeout.")
                 .addCommands("actd FLAGS --election-timeout="
                         + Math.min(50_000, 2 * cluster.electionTimeout().toMillis()));
     }
@@ -232,10 +237,14 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
      */
     private void compaction() {
         if (cluster.massDeletes().stream()
-                .anyMatch(delete -> cluster.unixMillis() - delete.unixMillis() < COMPACTION_PERIOD.toMillis())) return;
+                .anyMatch(delete -> cluster.unixMillis() - delete.unixMillis() < COMPACTION_PERIOD.toMillis())) {
+            return;
+        }
         if (cluster.recent(ClusterEvent.Kind.COMPACTION, COMPACTION_PERIOD)
                 .findAny()
-                .isPresent()) return;
+                .isPresent()) {
+            return;
+        }
         // Only the leader compacts automatically.
         var leader = cluster.of(cluster.status().getLeader()).report();
         var store = leader.getResources();
@@ -243,13 +252,15 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
         if (store.getAutoCompaction() || (!never && leader.getUptimeSeconds() < COMPACTION_PERIOD.toSeconds())) return;
         boolean halfFull = store.getDbSizeQuota() > 0 && store.getDbSize() > store.getDbSizeQuota() / 2;
         if (store.getOldRecords() <= cluster.status().getKeys()
-                || (store.getOldRecords() < MANY_OLD_RECORDS && !halfFull)) return;
+                || (store.getOldRecords() < MANY_OLD_RECORDS && !halfFull)) {
+            return;
+        }
         found.add("no-compaction", "The history is not compacted")
                 .setEvidence("The store of " + ByteSizes.text(store.getDbSize()) + " keeps " + store.getOldRecords()
                         + " old versions of keys, and "
                         + (never ? "was never compacted." : "was not compacted in the last hour."))
-                .setAdvice(
-                        "Restart the members with automatic compaction. Only changes within its retention can be undone from then on.")
+                .setAdvice("Restart the members with automatic compaction. Only changes"
+                        + " within its retention can be undone from then on.")
                 .addCommands("actd FLAGS --auto-compaction-retention=1h");
     }
 

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What is known about a cluster, from which the {@link #findings} follow without I/O or a clock. Missing figures cause no finding. The
- * checks are listed in docs/operations/troubleshooting.md.
+ * What is known about a cluster, from which the {@link #findings} follow without I/O or a clock. Missing figures cause
+ * no finding. The checks are listed in docs/operations/troubleshooting.md.
  *
  * @param observations by member ID
  * @param events newest first
@@ -50,9 +50,10 @@ public record Diagnosis(
                 .setCritical(true)
                 .setSummary("There is a second cluster")
                 .setEvidence(evidence)
-                .setAdvice(
-                        "The two exchange no data, so clients that reach both see different keys. If an address belongs to an unrelated cluster, correct it. "
-                                + "Otherwise decide which one has the right data, stop the members of the other, move their data directories aside, and add them again.");
+                .setAdvice("The two exchange no data, so clients that reach both see different keys. If"
+                        + " an address belongs to an unrelated cluster, correct it. "
+                        + "Otherwise decide which one has the right data, stop the members of the"
+                        + " other, move their data directories aside, and add them again.");
     }
 
     Observation of(MemberStatus member) {
@@ -95,15 +96,16 @@ public record Diagnosis(
     }
 
     /**
-     * Extends the advice of a finding about space with a compaction, which stops short of any mass delete.
-     * The finding must have no command yet, because a pasted compaction would run even if that command failed.
+     * Extends the advice of a finding about space with a compaction, which stops short of any mass delete. The finding
+     * must have no command yet, because a pasted compaction would run even if that command failed.
      */
     Finding.Builder withCompaction(Finding.Builder finding) {
         long current = status.getHeader().getRevision();
         long revision = massDeletes.isEmpty() ? current : massDeletes.get(0).afterRevision();
         finding.setAdvice(finding.getAdvice()
                 + (massDeletes.isEmpty()
-                        ? " A compaction frees the space of deleted keys and old versions, but no earlier change can be undone afterwards."
+                        ? " A compaction frees the space of deleted keys and old versions,"
+                                + " but no earlier change can be undone afterwards."
                         : " A compaction beyond revision " + revision
                                 + " makes the mass delete final. Only if that was intended, compact at revision "
                                 + current + " to free its space."));

@@ -10,7 +10,10 @@ import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves ClusterStatus and StatusAuthenticate. It also serves Diagnose if the timeline comes before it in the list of extensions. */
+/**
+ * Serves ClusterStatus and StatusAuthenticate. It also serves Diagnose if the timeline comes before it in the list of
+ * extensions.
+ */
 public final class DoctorExtension implements Extension {
     @Override
     public void setUp(MemberSetup setup) {

@@ -36,22 +36,24 @@ record PeerChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .setEvidence("It does not respond. Its peer URLs are "
                         + String.join(", ", member.getMember().getPeerURLsList()) + ".");
         var advice = "Start its process, or repair the network.";
-        if (cluster.status().getLeader() == 0) finding.setAdvice(advice);
-        else if (!cluster.status().hasManaged())
+        if (cluster.status().getLeader() == 0) {
+            finding.setAdvice(advice);
+        } else if (!cluster.status().hasManaged()) {
             finding.setAdvice(advice + " Only if it is gone for good, remove it.")
                     .addCommands("actdctl member remove " + quoted(name()));
-        else if (cluster.status().getManaged().getSettings().getPaused())
+        } else if (cluster.status().getManaged().getSettings().getPaused()) {
             finding.setAdvice(advice + " It is not replaced while managed membership is paused.")
                     .addCommands("actdctl cluster resume");
-        else if (member.getMember().getIsLearner())
-            finding.setAdvice(
-                            "It has no vote. If you have scaled the cluster down, nothing needs to be done:"
-                                    + " the leader removes it after the replica grace period. Otherwise check its process and the network.")
+        } else if (member.getMember().getIsLearner()) {
+            finding.setAdvice("It has no vote. If you have scaled the cluster down, nothing needs to be done:"
+                            + " the leader removes it after the replica grace period."
+                            + " Otherwise check its process and the network.")
                     .addCommands("actdctl cluster status");
-        else
+        } else {
             finding.setAdvice("Unless you have scaled the cluster down, start its process, or repair the network."
                             + " The leader replaces it after its grace period, if there is a replica.")
                     .addCommands("actdctl cluster status");
+        }
     }
 
     private void connections() {
@@ -77,8 +79,8 @@ record PeerChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .setEvidence("Repeated round trips from " + cluster.observer() + " took at least "
                         + duration(seen.roundTripMillis()) + ". The election timeout is "
                         + duration(cluster.electionTimeout().toMillis()) + ".")
-                .setAdvice(
-                        "Check the network and the CPU load of both. If distance is the cause, restart all members with longer timeouts.")
+                .setAdvice("Check the network and the CPU load of both. If distance is the"
+                        + " cause, restart all members with longer timeouts.")
                 .addCommands("actd FLAGS --heartbeat-interval=" + millis + " --election-timeout=" + 10 * millis);
     }
 
@@ -91,8 +93,8 @@ record PeerChecks(Diagnosis cluster, MemberStatus member, Findings found) {
         if (member.getVersion().isEmpty() || lag <= MAX_LAG_ENTRIES) return;
         found.add("lagging-peer", name() + " lags behind")
                 .setEvidence("It has yet to apply " + lag + " log entries.")
-                .setAdvice(
-                        "This is normal after a start. If the lag does not shrink, check its disk, network and CPU load.")
+                .setAdvice("This is normal after a start. If the lag does not shrink,"
+                        + " check its disk, network and CPU load.")
                 .addCommands("actdctl endpoint status --cluster -w table");
     }
 

@@ -51,9 +51,9 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
         found.add("degraded-member", name() + " is much slower than the other members")
                 .setCritical(true)
                 .setEvidence("It is " + member.getProblem() + ".")
-                .setAdvice(
-                        "Check its CPU limit, the load of its host, the disk of its data directory and its network. "
-                                + "It becomes ready again by itself once it keeps up. If its store hangs, repair the disk and restart it.")
+                .setAdvice("Check its CPU limit, the load of its host, the disk of its data directory and its network. "
+                        + "It becomes ready again by itself once it keeps up. If its"
+                        + " store hangs, repair the disk and restart it.")
                 .addCommands("vmstat 1 5")
                 .addCommands("iostat -x 1 5");
     }
@@ -62,7 +62,9 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
         if (member.getProblem().isEmpty()
                 || cluster.status().getAlarmsList().stream()
                         .anyMatch(alarm ->
-                                alarm.getMemberID() == member.getMember().getID())) return;
+                                alarm.getMemberID() == member.getMember().getID())) {
+            return;
+        }
         found.add("out-of-service", name() + " has a problem with its space or its store")
                 .setCritical(true)
                 .setEvidence("It reports: " + member.getProblem() + ".")
@@ -85,7 +87,8 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                         lost > 0
                                 ? "Its log names the keys. Write or delete them and compact, or " + StoreRepairer.ADVICE
                                         + "."
-                                : "It repairs them as soon as it reaches a member that has a copy. Start the members that are down.");
+                                : "It repairs them as soon as it reaches a member that has a"
+                                        + " copy. Start the members that are down.");
     }
 
     private void repairs() {
@@ -149,11 +152,12 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .setEvidence("It takes " + ByteSizes.text(resources.getDbSize()) + " of a quota of "
                         + ByteSizes.text(resources.getDbSizeQuota()) + ", and "
                         + ByteSizes.text(resources.getDbSizeInUse()) + " are in use.");
-        if (resources.getDbSizeInUse() < resources.getDbSize() / 2) finding.setAdvice("Release the unused space.");
-        else
-            cluster.withCompaction(
-                    finding.setAdvice(
-                            "Raise --quota-backend-bytes, or delete keys and compact. actdctl top shows what takes the space."));
+        if (resources.getDbSizeInUse() < resources.getDbSize() / 2) {
+            finding.setAdvice("Release the unused space.");
+        } else {
+            cluster.withCompaction(finding.setAdvice("Raise --quota-backend-bytes, or delete keys and compact."
+                    + " actdctl top shows what takes the space."));
+        }
         finding.addCommands("actdctl defrag --cluster");
     }
 
@@ -169,7 +173,9 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
     private void disk(Resources resources) {
         long reserve = resources.getDiskReserveBytes();
         if (!resources.hasDiskFreeBytes()
-                || resources.getDiskFreeBytes() >= (reserve > 0 ? 2 * reserve : MIN_FREE_BYTES)) return;
+                || resources.getDiskFreeBytes() >= (reserve > 0 ? 2 * reserve : MIN_FREE_BYTES)) {
+            return;
+        }
         cluster.withCompaction(found.add("disk-full", "The disk of " + name() + " is nearly full")
                 .setEvidence(ByteSizes.text(resources.getDiskFreeBytes()) + " are free"
                         + (reserve > 0 ? ", and it stops accepting writes at " + ByteSizes.text(reserve) + "." : "."))
@@ -191,12 +197,13 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .setEvidence("The certificate from " + certificate.getFlag() + " is valid until "
                         + Instant.ofEpochMilli(end) + ".");
         var file = certificate.getFlag().replace("--", "").replace('-', '_').toUpperCase(Locale.ROOT);
-        if (certificate.getFlag().endsWith("auto-tls"))
+        if (certificate.getFlag().endsWith("auto-tls")) {
             finding.setAdvice("Delete the generated certificates, and restart the member.")
                     .addCommands("rm -r DATA_DIR/fixtures");
-        else
+        } else {
             finding.setAdvice("Renew it, and replace the file and any key. The member loads them without a restart.")
                     .addCommands("cp RENEWED_FILE " + file);
+        }
     }
 
     /**
@@ -219,9 +226,11 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                         + " requests per second. In the last " + Math.round(activity.getSeconds()) + " s, "
                         + busiest.getRejections() + " were rejected, and on average " + waiting + " were waiting.")
                 .addCommands("actdctl top --clients --once");
-        if (busiest.getClient().startsWith("user:"))
+        if (busiest.getClient().startsWith("user:")) {
             finding.setAdvice("Stop the client, or limit one of its roles. Limits do not apply to root.")
                     .addCommands("actdctl quota set --role ROLE --max-request-rate RATE");
-        else finding.setAdvice("Stop the client or slow it down. Rate limits need authentication.");
+        } else {
+            finding.setAdvice("Stop the client or slow it down. Rate limits need authentication.");
+        }
     }
 }

@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Exchanges a password for a token without a quorum. The password is compared with this member's applied state, which may be out of
- * date. So the token is known only here, and gives access only to the status of the cluster.
+ * Exchanges a password for a token without a quorum. The password is compared with this member's applied state, which
+ * may be out of date. So the token is known only here, and gives access only to the status of the cluster.
  */
 public record StatusAuthenticate(StatusAuthenticateRequest request) implements Login {
     @Override

@@ -14,8 +14,8 @@ import io.actd.statemachine.operation.State;
 import io.actd.statemachine.operation.UserOperation;
 
 /**
- * Decodes the Kubernetes objects and the values of Pekko Persistence in the request. It reads nothing from the store, so any user may
- * call it.
+ * Decodes the Kubernetes objects and the values of Pekko Persistence in the request. It reads nothing from the store,
+ * so any user may call it.
  */
 public record Decode(DecodeRequest request) implements Query.WithWorkingMemory, UserOperation {
     private static final int MAX_VALUES = 100;

@@ -20,15 +20,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Returns one page of the leases that the caller may read, from this member's state, with the leader's remaining TTLs. */
+/**
+ * Returns one page of the leases that the caller may read, from this member's state, with the leader's remaining TTLs.
+ */
 public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Semaphore permits)
         implements Procedure, UserOperation {
     private static final Duration TTL_TIMEOUT = Duration.ofSeconds(1);
     private static final int BYTES_PER_PERMIT = 2048;
 
     /**
-     * Bounds the pages that wait for the leader, because their requests share a queue with keep-alives. A page takes one permit for
-     * each lease, and one for each {@link #BYTES_PER_PERMIT} bytes.
+     * Bounds the pages that wait for the leader, because their requests share a queue with keep-alives. A page takes
+     * one permit for each lease, and one for each {@link #BYTES_PER_PERMIT} bytes.
      */
     static final int MAX_PERMITS = 4096;
 
@@ -53,16 +55,18 @@ public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Sema
         var member = call.member();
         var page = member.state().read(state -> LeasePage.read(request, state, call.permissions(), servicePrefix));
         int needed = page.getLeasesCount() + page.getSerializedSize() / BYTES_PER_PERMIT;
-        if (page.getLeasesCount() == 0 || !member.status().hasLeader() || !permits.tryAcquire(needed))
+        if (page.getLeasesCount() == 0 || !member.status().hasLeader() || !permits.tryAcquire(needed)) {
             return CompletableFuture.completedFuture(page);
+        }
         var ttls = new ConcurrentHashMap<Long, Long>();
         var missing = new AtomicInteger(page.getLeasesCount());
         var answered = new CompletableFuture<Boolean>();
         call.state().clock().schedule(TTL_TIMEOUT, () -> answered.complete(false));
         for (var lease : page.getLeasesList()) {
             member.forward(LeaseTimeToLiveRequest.newBuilder().setID(lease.getID()), outcome -> {
-                if (outcome instanceof Outcome.Success(LeaseTimeToLiveResponse ttl))
+                if (outcome instanceof Outcome.Success(LeaseTimeToLiveResponse ttl)) {
                     ttls.put(lease.getID(), ttl.getTTL());
+                }
                 if (missing.decrementAndGet() > 0) return;
                 permits.release(needed);
                 answered.complete(true);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes one page of a LeaseList, without the remaining TTLs.
  *
- * <p>Users other than root see a lease only if it has keys and they may read all of them. The page token is the ID of the next
- * lease whose first key they may read, which a Range would also tell them.
+ * <p>Users other than root see a lease only if it has keys and they may read all of them. The page token is the ID of
+ * the next lease whose first key they may read, which a Range would also tell them.
  */
 final class LeasePage {
     private static final int DEFAULT_LIMIT = 100;
@@ -108,8 +108,9 @@ final class LeasePage {
             if (visited++ == candidates
                     || response.getLeasesCount() == limit
                     || bytes > MAX_PAGE_BYTES
-                    || work + locks.readBytes() > MAX_WORK_BYTES)
+                    || work + locks.readBytes() > MAX_WORK_BYTES) {
                 return response.setNextPageToken(ByteString.copyFrom(RecordCodec.uint64(lease.leaseId())));
+            }
             var info = describe(lease, !filtered || idFilter.contains(lease.leaseId()));
             if (info == null || (request.getHoldersOnly() && info.getLocksCount() == 0)) continue;
             response.addLeases(info);

@@ -12,7 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Tells from the keys and values that clients write which of them hold a lock, or may hold one. The store itself has no record of locks. */
+/**
+ * Tells from the keys and values that clients write which of them hold a lock, or may hold one. The store itself has no
+ * record of locks.
+ */
 final class LockRecognizer {
     private static final int MAX_VALUE_BYTES = 256;
 
@@ -51,7 +54,10 @@ final class LockRecognizer {
         return queuePrefix(key, leaseId) != null || start(key).contains("lease/");
     }
 
-    /** Returns what a {@link #isCandidate candidate} holds, or null. The caller must be allowed to read it. Blocking I/O. */
+    /**
+     * Returns what a {@link #isCandidate candidate} holds, or null. The caller must be allowed to read it. Blocking
+     * I/O.
+     */
     @Nullable
     HeldLock heldBy(ByteString key, long leaseId) {
         var prefix = queuePrefix(key, leaseId);
@@ -87,8 +93,9 @@ final class LockRecognizer {
                 ? sibling(prefix, READ, WRITE)
                 : prefix.endsWith(WRITE) ? sibling(prefix, WRITE, READ) : null;
         if (opposite != null
-                && (!mayRead(opposite) || store.index().lastCreatedKey(opposite, holder.getCreateRevision()) != null))
+                && (!mayRead(opposite) || store.index().lastCreatedKey(opposite, holder.getCreateRevision()) != null)) {
             return null;
+        }
         return HeldLock.newBuilder()
                 .setKind(kind)
                 .setName(prefix.substring(0, prefix.size() - 1))

@@ -21,9 +21,9 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Decodes the events, snapshots and durable states that the module {@code actd-pekko-persistence} stores. It never loads a class of
- * the application. Values are untrusted, so only the first {@link #MAX_DATA_BYTES} of an object are decompressed and converted.
- * Not thread-safe.
+ * Decodes the events, snapshots and durable states that the module {@code actd-pekko-persistence} stores. It never
+ * loads a class of the application. Values are untrusted, so only the first {@link #MAX_DATA_BYTES} of an object are
+ * decompressed and converted. Not thread-safe.
  */
 final class PekkoDecoder {
     static final int MAX_DATA_BYTES = 64 << 10;
@@ -88,9 +88,11 @@ final class PekkoDecoder {
             if (name.contains("journal/") && EVENT_KEY.matcher(name).find()) {
                 addEvents(value, decoded);
             } else if (name.contains("snapshot/") && SNAPSHOT_KEY.matcher(name).find()) {
-                if (!value.isEmpty() && value.byteAt(0) == CHUNKED_SNAPSHOT)
+                if (!value.isEmpty() && value.byteAt(0) == CHUNKED_SNAPSHOT) {
                     decoded.setProblem("The snapshot is stored in chunks, and is too large to show.");
-                else decoded.addPekkoObjects(readable(snapshot(payload(value))));
+                } else {
+                    decoded.addPekkoObjects(readable(snapshot(payload(value))));
+                }
             } else if (name.contains("state/") && !value.isEmpty() && isPayloadVersion(value.byteAt(0))) {
                 decoded.addPekkoObjects(readable(payload(value)));
             } else {
@@ -161,7 +163,10 @@ final class PekkoDecoder {
                 .setData(value.substring(value.size() - in.available()));
     }
 
-    /** Removes the header that Pekko's {@code SnapshotSerializer} writes: its length, the ID of a serializer, and a manifest. */
+    /**
+     * Removes the header that Pekko's {@code SnapshotSerializer} writes: its length, the ID of a serializer, and a
+     * manifest.
+     */
     private static PekkoObject.Builder snapshot(PekkoObject.Builder wrapped) throws IOException {
         var data = wrapped.getData();
         var in = new LittleEndianDataInputStream(data.newInput());

@@ -1,8 +1,8 @@
 package io.actd.extensions.inspection;
 
 /**
- * Finds a text in bytes, ignoring the case of ASCII letters. It uses the algorithm of Knuth, Morris and Pratt, so the time is
- * linear for any input.
+ * Finds a text in bytes, ignoring the case of ASCII letters. It uses the algorithm of Knuth, Morris and Pratt, so the
+ * time is linear for any input.
  */
 final class TextMatcher {
     private final byte[] text;

@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and counts each membership event that this member applies, except those from before its start. Not thread-safe. */
+/**
+ * Logs and counts each membership event that this member applies, except those from before its start. Not thread-safe.
+ */
 final class EventReporter {
     private static final Logger log = LoggerFactory.getLogger(EventReporter.class);
 
@@ -23,8 +25,9 @@ final class EventReporter {
     }
 
     void report(ManagedMembership managed) {
-        if (reportedVersion > 0 && !managed.hasSettings())
+        if (reportedVersion > 0 && !managed.hasSettings()) {
             log.info("the membership is manual again, because no member was started with --voters");
+        }
         for (var event : managed.getEventsList()) {
             if (event.getVersion() <= reportedVersion || event.getUnixMillis() < startMillis) continue;
             onEvent.accept(event);

@@ -25,9 +25,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the {@link JoinRequest}s that reach a process with managed membership (ADR 8). Only the leader acts on them, because a
- * follower may be cut off from a member that is alive. It proposes one change at a time, and only one that its applied state allows.
- * The sender repeats its request until the cluster's description shows the change. Thread-safe; does not block.
+ * Handles the {@link JoinRequest}s that reach a process with managed membership (ADR 8). Only the leader acts on them,
+ * because a follower may be cut off from a member that is alive. It proposes one change at a time, and only one that
+ * its applied state allows. The sender repeats its request until the cluster's description shows the change.
+ * Thread-safe; does not block.
  */
 final class JoinAcceptor implements MembershipMode.JoinHandler {
     private static final Pattern NAME = Pattern.compile("[^\\p{C}\\s,]{1," + ManagedCommands.MAX_NAME_LENGTH + "}");
@@ -55,9 +56,10 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
     /** Returns what is wrong with the names or peer URLs, or null if they are valid. */
     static @Nullable String check(ProcessFlags process) {
         if (!NAME.matcher(process.getName()).matches()
-                || !process.getInitialMembersList().stream().allMatch(NAME.asMatchPredicate()))
+                || !process.getInitialMembersList().stream().allMatch(NAME.asMatchPredicate())) {
             return "a member's name has 1 to " + ManagedCommands.MAX_NAME_LENGTH
                     + " characters, without spaces and commas";
+        }
         var urls = process.getPeerUrlsList();
         return urls.isEmpty()
                         || urls.size() > StartContext.MAX_URLS
@@ -73,21 +75,24 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
 
     private @Nullable JoinRejection handle(JoinRequest request, MemberApi leader) {
         if (request.getIncarnation() != leader.disk().incarnation().id()
-                || !request.getFlags().getToken().equals(flags.getToken()))
+                || !request.getFlags().getToken().equals(flags.getToken())) {
             return reject(Kind.TEMPORARY, "the leader belongs to another cluster");
+        }
         var invalid = check(request.getFlags());
         if (invalid != null) return reject(Kind.PERMANENT, invalid);
         changedNanos.values().removeIf(nanos -> clock.nanoTime() - nanos >= connectNanos);
         var table = leader.state().members();
         if (table.disks().containsValue(request.getDisk())) return null;
-        if (table.wasRemoved(request.getDisk()) || table.find(request.getDisk()) != null)
+        if (table.wasRemoved(request.getDisk()) || table.find(request.getDisk()) != null) {
             return reject(Kind.DISK_USED, "this disk belonged to a member that was removed");
+        }
         var unfit = checkFlags(request.getFlags(), leader);
         if (unfit != null) return unfit;
         for (var other : table.all()) {
             if (isConnected(other, leader)
-                    && !Collections.disjoint(other.getPeerURLsList(), request.getUnreachedUrlsList()))
+                    && !Collections.disjoint(other.getPeerURLsList(), request.getUnreachedUrlsList())) {
                 return rejectAsConnected(other);
+            }
         }
         var reached = new ArrayList<>(request.getFlags().getPeerUrlsList());
         reached.removeAll(request.getUnreachedUrlsList());
@@ -102,15 +107,17 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
     }
 
     private static @Nullable JoinRejection checkFlags(ProcessFlags sender, MemberApi leader) {
-        if (ManagedTable.of(leader).isDrained(sender.getName()))
+        if (ManagedTable.of(leader).isDrained(sender.getName())) {
             return reject(
                     Kind.DRAINED,
                     "the member \"" + sender.getName()
                             + "\" was drained; to let it join again, run \"actdctl cluster drain --cancel "
                             + sender.getName() + "\"");
+        }
         var version = leader.state().members().version();
-        if (version != null && !supports(sender, version))
+        if (version != null && !supports(sender, version)) {
             return reject(Kind.PERMANENT, "this release of actd is older than the cluster version " + version);
+        }
         var managed = ManagedTable.of(leader).get();
         var given = settings(sender.getVoters(), sender.getLeaderZone());
         var current = settings(
@@ -150,8 +157,9 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
                 .toList();
         for (var other : predecessors) {
             // The sender was reached at this URL, so a member with another name that is still connected has moved.
-            if (!other.getName().equals(sender.getName()) && isConnected(other, leader))
+            if (!other.getName().equals(sender.getName()) && isConnected(other, leader)) {
                 return releaseUrls(other, sender, leader);
+            }
             var alive = checkGone(other, leader);
             if (alive != null) return alive;
         }
@@ -164,16 +172,21 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
                 .findFirst()
                 .orElse(0);
         if (Objects.equals(table.disks().get(lostId), 0L)) return propose(leader, new MemberChange.Bind(lostId, disk));
-        if (lostId != 0 && !sender.getReplaceLostDisks())
+        if (lostId != 0 && !sender.getReplaceLostDisks()) {
             return reject(
                     Kind.PERMANENT,
                     describe(predecessors.getFirst()) + " has another disk, and --replace-lost-disks is false");
-        if (!ManagedTable.of(leader).isEnabled() && (lostId == 0 || ClusterInfoService.isReplacingOther(table, lostId)))
+        }
+        if (!ManagedTable.of(leader).isEnabled()
+                && (lostId == 0 || ClusterInfoService.isReplacingOther(table, lostId))) {
             return reject(
                     Kind.TEMPORARY,
-                    "the leader has not turned on managed membership yet; if this lasts, check that all members run with --voters");
-        for (var other : predecessors)
+                    "the leader has not turned on managed membership yet; if this"
+                            + " lasts, check that all members run with --voters");
+        }
+        for (var other : predecessors) {
             if (other.getID() != lostId && sharesUrl(other, sender)) return releaseUrls(other, sender, leader);
+        }
         var replica = Member.newBuilder()
                 .setID(disk)
                 .setName(sender.getName())

@@ -39,7 +39,10 @@ final class ManagedCommands {
 
     private ManagedCommands() {}
 
-    /** Returns whether the text has at most 63 letters, digits, dots, hyphens and underscores. The empty text means no zone. */
+    /**
+     * Returns whether the text has at most 63 letters, digits, dots, hyphens and underscores. The empty text means no
+     * zone.
+     */
     static boolean isZone(String text) {
         return ZONE.matcher(text).matches();
     }
@@ -49,8 +52,9 @@ final class ManagedCommands {
         if (settings.getVoters() != 3 && settings.getVoters() != 5) return "the number of voters must be 3 or 5";
         if (!isZone(settings.getLeaderZone())) return ZONE_RULE;
         if (settings.getVoterGraceMillis() < MIN_GRACE_MILLIS) return "the grace period of voters must be at least 1s";
-        if (settings.getReplicaGraceMillis() < settings.getVoterGraceMillis())
+        if (settings.getReplicaGraceMillis() < settings.getVoterGraceMillis()) {
             return "the grace period of replicas must not be shorter than that of voters";
+        }
         return settings.getReplicaGraceMillis() > MAX_TIME_MILLIS ? "a grace period must not exceed 365 days" : null;
     }
 
@@ -141,12 +145,14 @@ final class ManagedCommands {
             var member = named.stream().findFirst();
             EtcdError.MEMBER_NOT_FOUND.throwIf(member.isEmpty() && !managed.isDrained(name));
             var drained = new ArrayList<>(managed.get().getDrainedList());
-            if (request.getCancel()) drained.remove(name);
-            else if (!drained.contains(name)) {
+            if (request.getCancel()) {
+                drained.remove(name);
+            } else if (!drained.contains(name)) {
                 drained.add(name);
-                if (!managed.get().getSettings().getPaused())
+                if (!managed.get().getSettings().getPaused()) {
                     requireSuccessors(
                             members, drained, managed.get().getSettings().getVoters());
+                }
                 if (drained.size() > ManagedTable.MAX_DRAINED) drained.removeFirst();
             }
             var event = event(
@@ -156,8 +162,9 @@ final class ManagedCommands {
                     .setName(name)
                     .setReason("requested by an operator");
             return () -> {
-                if (!drained.equals(managed.get().getDrainedList()))
+                if (!drained.equals(managed.get().getDrainedList())) {
                     managed.update(event, next -> next.clearDrained().addAllDrained(drained));
+                }
                 return Result.of(MemberDrainResponse.newBuilder().setHeader(state.header()));
             };
         }

@@ -12,7 +12,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the actors of managed membership. Every member has them, because the log may turn on managed membership at any time.
+ * Starts the actors of managed membership. Every member has them, because the log may turn on managed membership at any
+ * time.
  *
  * @param flags the settings in the flags; null if this member runs without {@code --voters}
  * @param onEvent receives each change that this member applies after its start

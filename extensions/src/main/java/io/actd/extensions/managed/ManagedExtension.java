@@ -84,9 +84,10 @@ public final class ManagedExtension implements Extension, StateExtension {
         Consumer<MembershipEvent> count = meters::count;
         setup.setMembershipController(new ManagedController(settings, count.andThen(setup.eventPublisher())));
         setup.onOpened(member -> meters.bind(member.api()));
-        if (settings != null)
+        if (settings != null) {
             setup.onServing(member ->
                     warnIfOverridden(settings, ManagedTable.of(member.api()).get()));
+        }
     }
 
     private static void addMethods(MemberSetup setup) {
@@ -114,7 +115,7 @@ public final class ManagedExtension implements Extension, StateExtension {
         log.atWarn()
                 .addKeyValue("flags", ManagedCommands.describe(flags))
                 .addKeyValue("cluster", ManagedCommands.describe(current.build()))
-                .log(
-                        "the flags differ from the cluster's membership settings, which apply; change those with \"actdctl cluster set\"");
+                .log("the flags differ from the cluster's membership settings, which"
+                        + " apply; change those with \"actdctl cluster set\"");
     }
 }

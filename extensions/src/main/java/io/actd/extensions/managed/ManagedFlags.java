@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reads the flags of managed membership. An invalid value causes an {@link IllegalArgumentException} with a message for the operator. */
+/**
+ * Reads the flags of managed membership. An invalid value causes an {@link IllegalArgumentException} with a message for
+ * the operator.
+ */
 final class ManagedFlags {
     private ManagedFlags() {}
 
@@ -33,8 +36,9 @@ final class ManagedFlags {
                     "zone",
                     "leader-zone",
                     "voter-grace-period",
-                    "replica-grace-period"))
+                    "replica-grace-period")) {
                 if (!flags.isDefault(flag)) throw new IllegalArgumentException("--" + flag + " needs --voters");
+            }
             return Optional.empty();
         }
         var settings = settings(flags);
@@ -55,47 +59,56 @@ final class ManagedFlags {
 
     /** Returns the initial values of the replicated settings. */
     static MembershipSettings settings(Flags flags) {
-        for (var flag : List.of("zone", "leader-zone"))
-            if (!ManagedCommands.isZone(flags.text(flag)))
+        for (var flag : List.of("zone", "leader-zone")) {
+            if (!ManagedCommands.isZone(flags.text(flag))) {
                 throw new IllegalArgumentException(
                         "--" + flag + " must have at most 63 letters, digits, dots, hyphens and underscores");
+            }
+        }
         var settings = MembershipSettings.newBuilder()
                 .setVoters(Math.clamp(flags.number("voters"), 0, Integer.MAX_VALUE))
                 .setVoterGraceMillis(flags.duration("voter-grace-period").toMillis())
                 .setReplicaGraceMillis(flags.duration("replica-grace-period").toMillis());
         flags.optional("leader-zone").ifPresent(settings::setLeaderZone);
         var error = ManagedCommands.check(settings.build());
-        if (error != null)
+        if (error != null) {
             throw new IllegalArgumentException(
                     "invalid --voters, --voter-grace-period or --replica-grace-period: " + error);
+        }
         return settings.build();
     }
 
     private static Set<String> initialMembers(Flags flags) {
         var given = flags.list("initial-members");
         var withUrls = flags.urlMap("initial-cluster").keySet();
-        if (!given.isEmpty() && !withUrls.isEmpty())
+        if (!given.isEmpty() && !withUrls.isEmpty()) {
             throw new IllegalArgumentException("--initial-members and --initial-cluster are mutually exclusive");
+        }
         var names = new TreeSet<>(given);
-        if (names.size() < given.size() || names.stream().anyMatch(name -> name.contains("=")))
+        if (names.size() < given.size() || names.stream().anyMatch(name -> name.contains("="))) {
             throw new IllegalArgumentException("--initial-members must list distinct names, such as m1,m2,m3");
+        }
         names.addAll(withUrls);
-        if (names.size() > ManagedTable.MAX_MEMBERS)
+        if (names.size() > ManagedTable.MAX_MEMBERS) {
             throw new IllegalArgumentException(
                     "with --voters, a cluster has at most " + ManagedTable.MAX_MEMBERS + " members");
+        }
         return flags.text("initial-cluster-state").equals("existing") ? Set.of() : names;
     }
 
     private static List<Url> discoveryUrls(Flags flags) {
-        for (var flag : List.of("discovery-srv", "discovery-endpoints"))
-            if (flags.optional(flag).isPresent())
+        for (var flag : List.of("discovery-srv", "discovery-endpoints")) {
+            if (flags.optional(flag).isPresent()) {
                 throw new IllegalArgumentException(
                         "--voters and --" + flag + " are mutually exclusive; use --discovery-peer-urls");
+            }
+        }
         var urls = new ArrayList<>(flags.urls("discovery-peer-urls"));
         flags.urlMap("initial-cluster").values().forEach(urls::addAll);
-        if (urls.isEmpty())
+        if (urls.isEmpty()) {
             throw new IllegalArgumentException(
                     "--voters needs --discovery-peer-urls or --initial-cluster, to find the other members");
+        }
         return List.copyOf(urls);
     }
 
@@ -108,13 +121,15 @@ final class ManagedFlags {
             // The data directory must not move when the host is renamed.
             defaults.put("data-dir", flags.optional("data-dir").orElse(flags.text("name") + ".etcd"));
         }
-        if (!flags.isSet("initial-advertise-peer-urls"))
+        if (!flags.isSet("initial-advertise-peer-urls")) {
             defaults.put(
                     "initial-advertise-peer-urls",
                     advertised(flags.urls("listen-peer-urls"), "initial-advertise-peer-urls"));
-        if (!flags.isSet("advertise-client-urls"))
+        }
+        if (!flags.isSet("advertise-client-urls")) {
             defaults.put(
                     "advertise-client-urls", advertised(flags.urls("listen-client-urls"), "advertise-client-urls"));
+        }
         return defaults;
     }
 
@@ -127,8 +142,9 @@ final class ManagedFlags {
                 continue;
             }
             var host = localHost(flag).getCanonicalHostName();
-            if (host.startsWith("localhost") || host.contains(":"))
+            if (host.startsWith("localhost") || host.contains(":")) {
                 throw new IllegalArgumentException("this host has no usable name (" + host + "); set --" + flag);
+            }
             urls.add(new Url(url.scheme(), host, url.port(), url.scheme() + "://" + host + ":" + url.port()));
         }
         var remote = urls.stream()

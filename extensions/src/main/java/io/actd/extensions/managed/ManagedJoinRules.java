@@ -25,14 +25,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * With managed membership, the token identifies the cluster, and the leader's {@link JoinAcceptor} accepts a process as a replica.
- * Processes other than the initial members may have the data, so a bootstrap needs more precautions than with manual membership.
+ * With managed membership, the token identifies the cluster, and the leader's {@link JoinAcceptor} accepts a process as
+ * a replica. Processes other than the initial members may have the data, so a bootstrap needs more precautions than
+ * with manual membership.
  */
 final class ManagedJoinRules implements JoinRules {
     /** A member that stays connected for this many election timeouts is not a crashed predecessor of this process. */
     private static final int CONNECTED_TIMEOUTS = 5;
 
-    /** Before a bootstrap, a process listens for this many election timeouts. A running member asks it within half of one. */
+    /**
+     * Before a bootstrap, a process listens for this many election timeouts. A running member asks it within half of
+     * one.
+     */
     private static final int LISTEN_TIMEOUTS = 2;
 
     private final StartContext context;
@@ -59,8 +63,9 @@ final class ManagedJoinRules implements JoinRules {
 
     @Override
     public @Nullable String whyForeign(String address, ClusterInfoResponse response) {
-        if (response.hasFlags() && !response.getFlags().getToken().equals(flags.getToken()))
+        if (response.hasFlags() && !response.getFlags().getToken().equals(flags.getToken())) {
             return address + " belongs to another cluster: its --initial-cluster-token differs";
+        }
         boolean otherIncarnation = formerIncarnationId != null
                 && formerIncarnationId != 0
                 && response.hasIncarnation()
@@ -117,8 +122,9 @@ final class ManagedJoinRules implements JoinRules {
             case TEMPORARY -> connectedSinceNanos = null;
             case CONNECTED -> {
                 if (connectedSinceNanos == null) connectedSinceNanos = context.nanos();
-                if (context.hasPassed(connectedSinceNanos, electionTimeouts(CONNECTED_TIMEOUTS)))
+                if (context.hasPassed(connectedSinceNanos, electionTimeouts(CONNECTED_TIMEOUTS))) {
                     context.emit(new Stop(Stop.Cause.REJECTED, reason));
+                }
             }
             case DRAINED -> context.emit(new Stop(Stop.Cause.REMOVED, reason));
             case DISK_USED -> context.emit(new Stop(Stop.Cause.DISK_USED, reason));
@@ -160,12 +166,16 @@ final class ManagedJoinRules implements JoinRules {
             var other = response.getFlags();
             if (!response.hasFlags()) return entry.getKey() + " runs without --voters";
             if (!response.hasBootstrapping()) continue;
-            if (!settings(other).equals(settings(flags)))
+            if (!settings(other).equals(settings(flags))) {
                 return "conflicting settings: " + entry.getKey() + " has " + settings(other) + ", this member "
                         + settings(flags);
-            for (var key : namesAndUrls(other))
+            }
+            for (var key : namesAndUrls(other)) {
                 if (processesByNameOrUrl.computeIfAbsent(key, absent -> response.getProcessId())
-                        != response.getProcessId()) return "two processes have the name or peer URL " + key;
+                        != response.getProcessId()) {
+                    return "two processes have the name or peer URL " + key;
+                }
+            }
         }
         return null;
     }
@@ -182,10 +192,12 @@ final class ManagedJoinRules implements JoinRules {
 
     @Override
     public @Nullable String bootstrapDelay() {
-        if (!peers.mayJoin(0, false))
+        if (!peers.mayJoin(0, false)) {
             return "bootstrapping needs a response from every address that accepts connections";
-        if (!context.hasPassed(context.startNanos, electionTimeouts(LISTEN_TIMEOUTS)))
+        }
+        if (!context.hasPassed(context.startNanos, electionTimeouts(LISTEN_TIMEOUTS))) {
             return "a member of an existing cluster may still make contact";
+        }
         return flags.getInitialMembersCount() > 1 && isUnreached() ? unreached() : null;
     }
 
@@ -204,7 +216,9 @@ final class ManagedJoinRules implements JoinRules {
             var response = entry.getValue();
             if (response.getRejection().getKind() == JoinRejection.Kind.TEMPORARY
                     && response.hasRejection()
-                    && isUnreached()) return unreached();
+                    && isUnreached()) {
+                return unreached();
+            }
             if (response.hasRejection()) return response.getRejection().getReason();
             if (!response.hasFlags()) return entry.getKey() + " runs without --voters";
         }

@@ -11,7 +11,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The metrics of managed membership. The gauges are read at each scrape, and are 0 until the member has opened its store. */
+/**
+ * The metrics of managed membership. The gauges are read at each scrape, and are 0 until the member has opened its
+ * store.
+ */
 final class ManagedMeters {
     private final MetricRegistry registry;
     private final MetricFamily<CounterDataPoint> changes;

@@ -33,7 +33,10 @@ record ManagedMode(ProcessFlags processFlags, List<Url> discoveryUrls, String zo
         return initialMembers(processFlags);
     }
 
-    /** Returns the members that a process with these flags bootstraps with. Their IDs derive from their names and the token. */
+    /**
+     * Returns the members that a process with these flags bootstraps with. Their IDs derive from their names and the
+     * token.
+     */
     static List<Member> initialMembers(ProcessFlags flags) {
         return flags.getInitialMembersList().stream()
                 .map(name -> Member.newBuilder()

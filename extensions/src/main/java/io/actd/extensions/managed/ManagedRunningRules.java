@@ -18,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for a running member with managed membership. Such a member records the peer URLs that it advertises by itself. It adds a
- * URL only once another process has reached it there, and keeps the recorded URLs until then.
+ * The rules for a running member with managed membership. Such a member records the peer URLs that it advertises by
+ * itself. It adds a URL only once another process has reached it there, and keeps the recorded URLs until then.
  */
 final class ManagedRunningRules implements RunningRules {
     private final StartContext context;
@@ -60,8 +60,9 @@ final class ManagedRunningRules implements RunningRules {
                 || ClusterDescription.idOf(ManagedMode.initialMembers(response.getFlags())) == own.clusterId();
         long since = other.incarnation().sinceMillis();
         if (!same || other.incarnation().id() == own.incarnation().id()) return Evidence.NONE;
-        if (since == 0 || since >= own.incarnation().sinceMillis())
+        if (since == 0 || since >= own.incarnation().sinceMillis()) {
             return DuplicateBootstrapDetector.ifRecovered(other);
+        }
         // Disks of a deleted installation can elect a leader too, but they were not running when this cluster began.
         boolean revived = own.age().compareTo(DuplicateBootstrapDetector.RECENT) >= 0
                 && response.getUptimeSeconds() < own.age().toSeconds();
@@ -102,8 +103,8 @@ final class ManagedRunningRules implements RunningRules {
     }
 
     /**
-     * Returns whether a wanted URL is recorded for a connected member that has not reported other URLs yet. One name can lead to
-     * several processes, and they must not keep taking it from each other.
+     * Returns whether a wanted URL is recorded for a connected member that has not reported other URLs yet. One name
+     * can lead to several processes, and they must not keep taking it from each other.
      */
     @Override
     public boolean awaitsUrlOfPeer(LocalMember member) {
@@ -125,7 +126,9 @@ final class ManagedRunningRules implements RunningRules {
         if (!isActive(member) || member.leader() == 0 || awaitsUrlOfPeer(member)) return null;
         var wanted = wanted(member);
         if (wanted.isEmpty()
-                || Set.copyOf(wanted).equals(Set.copyOf(member.cluster().peerUrlsOf(memberId)))) return null;
+                || Set.copyOf(wanted).equals(Set.copyOf(member.cluster().peerUrlsOf(memberId)))) {
+            return null;
+        }
         if (proposedNanos != null && !context.hasPassed(proposedNanos, context.flags.electionTimeout())) return null;
         proposedNanos = context.nanos();
         var holder = holder(member);
@@ -137,8 +140,9 @@ final class ManagedRunningRules implements RunningRules {
 
     @Override
     public @Nullable String urlProblem(LocalMember member) {
-        if (awaitsUrlOfPeer(member))
+        if (awaitsUrlOfPeer(member)) {
             return "cannot record this member's peer URLs, because another member advertises one of them too";
+        }
         return hasUnreachedUrl(member)
                 ? "cannot record this member's peer URLs " + String.join(",", context.flags.peerUrls())
                         + ", because no other member has reached it at each of them" + context.dialBackErrors()

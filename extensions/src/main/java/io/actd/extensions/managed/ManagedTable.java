@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of managed membership: its settings, the members' zones, the drained names and the latest events. It is one
- * record, which a cluster with manual membership does not have. Modified by the writer thread, readable from any thread.
+ * The replicated state of managed membership: its settings, the members' zones, the drained names and the latest
+ * events. It is one record, which a cluster with manual membership does not have. Modified by the writer thread,
+ * readable from any thread.
  */
 public final class ManagedTable implements Table, ConfChangeRules {
     /** The maximum number of members. All of them are connected to each other. */
@@ -107,7 +108,8 @@ public final class ManagedTable implements Table, ConfChangeRules {
     }
 
     /**
-     * Rejects a replica that was drained, whose ID, name or peer URLs another member has, or for which the cluster has no room.
+     * Rejects a replica that was drained, whose ID, name or peer URLs another member has, or for which the cluster has
+     * no room.
      *
      * @param lostId the member that it replaces; 0 if none
      */
@@ -136,10 +138,13 @@ public final class ManagedTable implements Table, ConfChangeRules {
         var details = ManagedChanges.details(change);
         update(details.getEvent().toBuilder(), next -> {
             next.removeZones(removedId);
-            if (details.getEvent().getAction() != MembershipEvent.Action.JOIN)
+            if (details.getEvent().getAction() != MembershipEvent.Action.JOIN) {
                 next.setMovingFrom(details.getMovingFrom());
+            }
             // The replacement of a lost disk takes a vote away, which may complete a move.
-            else if (cluster.membership().voters().size() == next.getSettings().getVoters()) next.clearMovingFrom();
+            else if (cluster.membership().voters().size() == next.getSettings().getVoters()) {
+                next.clearMovingFrom();
+            }
         });
     }
 
@@ -153,8 +158,9 @@ public final class ManagedTable implements Table, ConfChangeRules {
         if (!state.hasSettings()) return;
         status.setManaged(state.toBuilder().clearZones());
         for (var member : status.getMembersBuilderList()) {
-            if (!StatusExchange.hasResponded(member.build()))
+            if (!StatusExchange.hasResponded(member.build())) {
                 member.setZone(state.getZonesOrDefault(member.getMember().getID(), ""));
+            }
         }
     }
 

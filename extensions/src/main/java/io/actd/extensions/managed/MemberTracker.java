@@ -59,7 +59,10 @@ final class MemberTracker {
         this.startNanos = clock.nanoTime();
     }
 
-    /** Samples the commit index, and returns what it was about an election timeout ago. A member that has this index is caught up. */
+    /**
+     * Samples the commit index, and returns what it was about an election timeout ago. A member that has this index is
+     * caught up.
+     */
     long sampleCommitIndex() {
         long now = clock.nanoTime();
         commits.removeIf(commit -> now - commit.nanos() > electionTimeout.toNanos());

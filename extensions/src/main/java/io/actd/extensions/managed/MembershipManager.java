@@ -30,10 +30,11 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supervises the other members while this one leads. In each round it asks them for their status, and carries out one decision of the
- * {@link MembershipPolicy}. On every member, it logs and counts the changes as they are applied.
+ * Supervises the other members while this one leads. In each round it asks them for their status, and carries out one
+ * decision of the {@link MembershipPolicy}. On every member, it logs and counts the changes as they are applied.
  *
- * <p>Senders: its timer, and Pekko Cluster's events. Limits: one round at a time. On failure: restarted, which restarts the grace periods.
+ * <p>Senders: its timer, and Pekko Cluster's events. Limits: one round at a time. On failure: restarted, which restarts
+ * the grace periods.
  */
 final class MembershipManager extends AbstractMatchingBehavior<MembershipManager.Command> {
     sealed interface Command {}
@@ -133,9 +134,11 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
             tracker = null;
             return;
         }
-        if (tracker == null || tracker.term != status.term())
+        if (tracker == null || tracker.term != status.term()) {
             tracker = new MemberTracker(status.term(), member, clock, electionTimeout);
-        else if (inRound) return;
+        } else if (inRound) {
+            return;
+        }
         inRound = true;
         var current = tracker;
         long index = current.sampleCommitIndex();
@@ -160,8 +163,9 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
             return;
         }
         inRound = false;
-        if (polled.managed().hasSettings() && current.hasHeardAll())
+        if (polled.managed().hasSettings() && current.hasHeardAll()) {
             MembershipPolicy.decide(view).ifPresent(decision -> execute(decision, polled));
+        }
     }
 
     /**
@@ -195,8 +199,9 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
                     ? recorded
                     : member.reachability().zoneOf(id);
             var zone = StatusExchange.hasResponded(status) ? status.getZone() : otherwise;
-            if (!zone.equals(recorded) && ManagedCommands.isZone(zone))
+            if (!zone.equals(recorded) && ManagedCommands.isZone(zone)) {
                 return Optional.of(ManagedUpdate.newBuilder().setMemberId(id).setZone(zone));
+            }
         }
         return Optional.empty();
     }

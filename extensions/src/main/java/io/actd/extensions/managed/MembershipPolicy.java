@@ -29,8 +29,9 @@ import java.util.stream.Stream;
 /**
  * A pure function from the leader's view of the cluster to the next membership change (ADR 20).
  *
- * <p>One entry changes one voter, so a vote moves in two steps. A silent voter is demoted first, because the opposite order would need
- * three of four votes and stop if the standby failed. A live voter is demoted last. The second step follows from the number of voters.
+ * <p>One entry changes one voter, so a vote moves in two steps. A silent voter is demoted first, because the opposite
+ * order would need three of four votes and stop if the standby failed. A live voter is demoted last. The second step
+ * follows from the number of voters.
  */
 final class MembershipPolicy {
     /** @param movingFrom see {@link ClusterView#movingFrom}, after this change */
@@ -86,8 +87,9 @@ final class MembershipPolicy {
         var count = "the cluster has " + voters.size() + " of " + settings.getVoters() + " wanted voters";
         if (voters.size() < settings.getVoters()) {
             // The last standby is better spent on a voter that is down than on a larger quorum.
-            if (voters.size() % 2 == 1 && standbys.size() < 2 && voters.stream().anyMatch(voter -> voter.is(DOWN)))
+            if (voters.size() % 2 == 1 && standbys.size() < 2 && voters.stream().anyMatch(voter -> voter.is(DOWN))) {
                 return Optional.empty();
+            }
             var reason =
                     source.map(member -> "takes the vote of " + member.name()).orElse(count);
             return bestStandby(voters, source.map(MemberView::zone).orElse(""))
@@ -104,8 +106,9 @@ final class MembershipPolicy {
                         .thenComparing(first(voter -> voter.id() != view.leader()))
                         .thenComparing(BY_NAME.reversed()));
         if (!hasQuorum(without(surplus), voter -> voter.is(RESPONDING) && voter.is(CAUGHT_UP))) return Optional.empty();
-        if (surplus.id() == view.leader() && !view.transferFailed())
+        if (surplus.id() == view.leader() && !view.transferFailed()) {
             return transfer(voter -> true, Cause.VOTER_COUNT, surplus.name() + " is to give up its vote");
+        }
         var reason = surplus.id() == view.movingFrom() ? "another member has taken its vote" : count;
         return Optional.of(new Decision(Action.DEMOTE, surplus, Cause.VOTER_COUNT, reason, 0));
     }
@@ -138,14 +141,16 @@ final class MembershipPolicy {
                 (cause, reason) -> Optional.of(new Decision(Action.DEMOTE, voter, cause, reason, voter.id()));
         if (isOverdue(voter, settings.getVoterGraceMillis())) return demote.apply(Cause.SILENT, silence(voter));
         if (voter.is(DRAINING)) return demote.apply(Cause.DRAINED, "it is being drained");
-        if (isQuorumStopping())
+        if (isQuorumStopping()) {
             return demote.apply(Cause.STOPPING, "it is down, and a voter that the quorum needs is stopping");
+        }
         return Optional.empty();
     }
 
     private Optional<Decision> replaceLeavingVoter() {
-        if (voters.size() > settings.getVoters() || !voters.stream().allMatch(voter -> voter.is(RESPONDING)))
+        if (voters.size() > settings.getVoters() || !voters.stream().allMatch(voter -> voter.is(RESPONDING))) {
             return Optional.empty();
+        }
         boolean stopping = isQuorumStopping();
         return voters.stream()
                 .filter(voter -> voter.is(stopping ? STOPPING : DRAINING))
@@ -162,14 +167,18 @@ final class MembershipPolicy {
      */
     private Optional<Decision> removeReplica() {
         if (!voters.stream()
-                .allMatch(voter -> voter.is(KNOWS_MEMBERSHIP) || voter.silent().isPositive())) return Optional.empty();
+                .allMatch(voter -> voter.is(KNOWS_MEMBERSHIP) || voter.silent().isPositive())) {
+            return Optional.empty();
+        }
         for (var replica : view.replicas()) {
-            if (replica.is(DRAINING))
+            if (replica.is(DRAINING)) {
                 return Optional.of(
                         new Decision(Action.REMOVE, replica, Cause.DRAINED, "it was drained", view.movingFrom()));
-            if (isOverdue(replica, settings.getReplicaGraceMillis()))
+            }
+            if (isOverdue(replica, settings.getReplicaGraceMillis())) {
                 return Optional.of(
                         new Decision(Action.REMOVE, replica, Cause.SILENT, silence(replica), view.movingFrom()));
+            }
         }
         return Optional.empty();
     }
@@ -181,7 +190,9 @@ final class MembershipPolicy {
     private Optional<Decision> balanceZones() {
         if (voters.size() != settings.getVoters()
                 || !voters.stream()
-                        .allMatch(voter -> isHealthy(voter) && !voter.zone().isEmpty())) return Optional.empty();
+                        .allMatch(voter -> isHealthy(voter) && !voter.zone().isEmpty())) {
+            return Optional.empty();
+        }
         var sources = voters.stream()
                 .sorted(first(voter -> voter.id() != view.leader()).thenComparing(BY_NAME.reversed()))
                 .toList();
@@ -208,8 +219,9 @@ final class MembershipPolicy {
      */
     private Optional<Decision> moveLeader() {
         if (view.transferFailed()
-                || voters.stream().anyMatch(voter -> voter.id() == view.leader() && isInLeaderZone(voter)))
+                || voters.stream().anyMatch(voter -> voter.id() == view.leader() && isInLeaderZone(voter))) {
             return Optional.empty();
+        }
         return transfer(
                 voter -> isPreferredLeader(voter)
                         && isHealthy(voter)

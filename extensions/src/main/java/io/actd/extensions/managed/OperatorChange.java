@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Guards etcd's MemberAdd, MemberPromote and MemberRemove. While the leader manages the membership, the first two are rejected, and a
- * removal becomes a drain. While it is paused, all three work as in etcd.
+ * Guards etcd's MemberAdd, MemberPromote and MemberRemove. While the leader manages the membership, the first two are
+ * rejected, and a removal becomes a drain. While it is paused, all three work as in etcd.
  *
  * @param manual the operation of the core
  */
@@ -87,17 +87,19 @@ record OperatorChange(ClusterChange manual) implements ClusterChange {
 
     private static void awaitRemoval(Call call, Member member, long pollsLeft, CompletableFuture<Message> removed) {
         var cluster = call.member().state().members();
-        if (cluster.find(member.getID()) == null)
+        if (cluster.find(member.getID()) == null) {
             removed.complete(MemberRemoveResponse.newBuilder()
                     .setHeader(call.member().header(0))
                     .addAllMembers(cluster.all())
                     .build());
-        else if (!ManagedTable.of(call.member()).isDrained(member.getName()))
+        } else if (!ManagedTable.of(call.member()).isDrained(member.getName())) {
             removed.completeExceptionally(
                     new RequestException(EtcdError.MEMBERSHIP_CHANGED, "the drain was cancelled"));
-        else if (pollsLeft == 0 || call.isAbandoned())
+        } else if (pollsLeft == 0 || call.isAbandoned()) {
             removed.completeExceptionally(new RequestException(EtcdError.TIMEOUT));
-        else call.processor().delay(POLL_INTERVAL).thenRun(() -> awaitRemoval(call, member, pollsLeft - 1, removed));
+        } else {
+            call.processor().delay(POLL_INTERVAL).thenRun(() -> awaitRemoval(call, member, pollsLeft - 1, removed));
+        }
     }
 
     private static CompletionStage<?> setDrained(Call call, String name, boolean drained) {

@@ -12,9 +12,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps a stopping voter running while the quorum needs it and the leader can move votes to replicas, and then stops itself.
+ * Keeps a stopping voter running while the quorum needs it and the leader can move votes to replicas, and then stops
+ * itself.
  *
- * <p>The member must already report that it is stopping. Of two voters that stop together, at least one then sees the other's report.
+ * <p>The member must already report that it is stopping. Of two voters that stop together, at least one then sees the
+ * other's report.
  *
  * <p>Limits: gives up after {@link #TIMEOUT}. On failure: stopped.
  */
@@ -99,13 +101,16 @@ final class VoteHandover extends AbstractMatchingBehavior<VoteHandover.Command> 
         if (voters.stream()
                         .filter(status -> status.getAppliedIndex() >= startIndex && !status.getStopping())
                         .count()
-                >= membership.quorum()) return Behaviors.stopped();
+                >= membership.quorum()) {
+            return Behaviors.stopped();
+        }
         var settings = ManagedTable.of(member).get().getSettings();
         long staying =
                 connected.stream().filter(status -> !status.getStopping()).count();
         if (settings.getPaused()) return giveUp("managed membership is paused");
-        if (voters.size() < membership.quorum() || staying <= settings.getVoters() / 2)
+        if (voters.size() < membership.quorum() || staying <= settings.getVoters() / 2) {
             return giveUp("too few other members are running");
+        }
         // Not at once: a peer may only have been slow to respond, or the whole cluster may be about to stop.
         if (++failedRounds == MembershipManager.ROUNDS_PER_ELECTION_TIMEOUT) {
             getContext().getLog().info("the quorum needs this member; waiting for votes to move before it stops");

@@ -1,6 +1,6 @@
 /**
- * Managed membership: with {@code --voters}, processes join by themselves, and the leader decides which of them vote. The others are
- * replicas (ADR 20). The package has three parts, each behind one interface of the core:
+ * Managed membership: with {@code --voters}, processes join by themselves, and the leader decides which of them vote.
+ * The others are replicas (ADR 20). The package has three parts, each behind one interface of the core:
  *
  * <ul>
  *   <li>{@code ManagedMode} gives the start protocol its rules for bootstrapping, joining and recording peer URLs.

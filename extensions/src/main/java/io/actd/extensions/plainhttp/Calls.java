@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Calls the services through the {@link io.actd.requests.RequestProcessor}. Stages fail with {@link RpcException}. Thread-safe. */
+/**
+ * Calls the services through the {@link io.actd.requests.RequestProcessor}. Stages fail with {@link RpcException}.
+ * Thread-safe.
+ */
 record Calls(RequestProcessor processor) {
     /** Calls a unary method whose response has no key-values. Dependent stages may run on an actor's thread. */
     <Q extends Message, R extends Message> CompletionStage<R> unary(
@@ -25,8 +28,8 @@ record Calls(RequestProcessor processor) {
     }
 
     /**
-     * Returns the metadata of a request with its auth token. A name and a password are exchanged for a token, or ignored if
-     * authentication is disabled, as etcd's clients do.
+     * Returns the metadata of a request with its auth token. A name and a password are exchanged for a token, or
+     * ignored if authentication is disabled, as etcd's clients do.
      */
     CompletionStage<Metadata> authenticate(PlainRequest request) {
         var metadata = request.metadata();
@@ -42,8 +45,9 @@ record Calls(RequestProcessor processor) {
         // The connection no longer accounts for a body that has arrived completely.
         var body =
                 caller.requestMemory(Objects.requireNonNullElse(caller.origin().memory(), processor.memory()));
-        if (!body.tryGrowTo(request.http().entity().getContentLengthOption().orElse(0)))
+        if (!body.tryGrowTo(request.http().entity().getContentLengthOption().orElse(0))) {
             throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+        }
         return unary(RpcMethods.AUTHENTICATE, login, caller, AuthenticateResponse.class)
                 .handle((response, failure) -> {
                     body.close();

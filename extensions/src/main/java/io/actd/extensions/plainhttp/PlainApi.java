@@ -70,18 +70,21 @@ public final class PlainApi implements HttpHandler {
                     PlainResponses.text(405, revision(), "actd: method not allowed; to write a key, use PUT")
                             .addHeader(RawHeader.create("Allow", "GET, HEAD, PUT, DELETE")));
         }
-        if (request.entity().getContentLengthOption().orElse(0) > 0)
+        if (request.entity().getContentLengthOption().orElse(0) > 0) {
             throw PlainRequest.invalid("only PUT has a body; parameters belong in the URL");
+        }
         var parsed = new PlainRequest(request);
         return method.equals("DELETE") ? writes.delete(parsed) : get(parsed);
     }
 
     private CompletionStage<HttpResponse> get(PlainRequest request) {
-        if (request.has("watch") || request.has("index") || request.has("wait"))
+        if (request.has("watch") || request.has("index") || request.has("wait")) {
             throw PlainRequest.invalid("this API does not watch keys; use POST /v3/watch of the JSON gateway");
-        if (request.has("keys") || request.has("recurse"))
+        }
+        if (request.has("keys") || request.has("recurse")) {
             throw PlainRequest.invalid(
                     "this API does not list keys; use POST /v3/kv/range of the JSON gateway, with a range_end");
+        }
         request.allowOnly("revision");
         var range = RangeRequest.newBuilder()
                 .setKey(request.key())

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
-/** The key, the query parameters and the headers of a request. All methods throw {@link RpcException} for malformed input. */
+/**
+ * The key, the query parameters and the headers of a request. All methods throw {@link RpcException} for malformed
+ * input.
+ */
 final class PlainRequest {
     static final String PATH = "/v1/kv/";
 
@@ -30,8 +33,9 @@ final class PlainRequest {
         if (target.length == 1) return;
         for (var parameter : Splitter.on('&').omitEmptyStrings().split(target[1].replace('+', ' '))) {
             var parts = parameter.split("=", 2);
-            if (parameters.put(parts[0], PercentEncoding.decode(parts.length == 1 ? "" : parts[1])) != null)
+            if (parameters.put(parts[0], PercentEncoding.decode(parts.length == 1 ? "" : parts[1])) != null) {
                 throw invalid("parameter " + parts[0] + " is repeated");
+            }
         }
     }
 
@@ -52,8 +56,9 @@ final class PlainRequest {
     void allowOnly(String... names) {
         var allowed = List.of(names);
         for (var name : parameters.keySet()) {
-            if (!allowed.contains(name))
+            if (!allowed.contains(name)) {
                 throw invalid("unknown parameter " + name + "; this request accepts " + String.join(", ", allowed));
+            }
         }
     }
 

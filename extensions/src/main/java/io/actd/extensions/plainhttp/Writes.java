@@ -39,20 +39,22 @@ record Writes(Calls calls, BodyReader bodies) {
         var conditions = conditions(request);
         var options = options(request);
         boolean sequential = "true".equals(options.get(PutMetadata.SEQUENTIAL));
-        if (sequential && !conditions.isEmpty())
+        if (sequential && !conditions.isEmpty()) {
             throw PlainRequest.invalid("a condition cannot be combined with sequential");
+        }
         return caller(request, options)
                 .thenCompose(caller -> bodies.read(request.http(), caller).thenCompose(body -> {
                     var put = PutRequest.newBuilder()
                             .setKey(request.key())
                             .setValue(UnsafeByteOperations.unsafeWrap(body.toArrayUnsafe()))
                             .build();
-                    if (!conditions.isEmpty())
+                    if (!conditions.isEmpty()) {
                         return txn(
                                 conditions,
                                 RequestOp.newBuilder().setRequestPut(put),
                                 caller,
                                 txn -> stored(txn.getHeader()));
+                    }
                     return calls.unary(RpcMethods.PUT, put, caller, PutResponse.class)
                             .thenApply(response ->
                                     sequential ? created(put, response.getHeader()) : stored(response.getHeader()));

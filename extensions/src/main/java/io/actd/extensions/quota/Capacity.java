@@ -38,9 +38,10 @@ record Capacity(long quotaBytes, MemoryBudgets.Share heap) {
     }
 
     /**
-     * Returns one tenant's share of a limit. Each tenant gets an equal part of half of what is free, so that all of them together
-     * cannot exhaust the limit. That alone would give too little to a busy tenant among many idle ones. A tenant may therefore
-     * also have as much as is free in the first half of the limit, but never more than a quarter of the limit.
+     * Returns one tenant's share of a limit. Each tenant gets an equal part of half of what is free, so that all of
+     * them together cannot exhaust the limit. That alone would give too little to a busy tenant among many idle ones. A
+     * tenant may therefore also have as much as is free in the first half of the limit, but never more than a quarter
+     * of the limit.
      */
     private static long share(long limit, long used, int quotas) {
         return Math.min(limit / 4, Math.max(limit / 2 - used, (limit - used) / 2 / quotas));

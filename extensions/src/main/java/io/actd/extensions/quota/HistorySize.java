@@ -8,8 +8,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The size of the revisions that a compaction at the current revision would remove: replaced key-values, and tombstones.
- * Replicated decisions depend on these figures, so changing them needs a new {@link io.actd.protocol.Feature}.
+ * The size of the revisions that a compaction at the current revision would remove: replaced key-values, and
+ * tombstones. Replicated decisions depend on these figures, so changing them needs a new
+ * {@link io.actd.protocol.Feature}.
  *
  * @param bytes an estimate of their space in the store
  * @param heapBytes an estimate of their heap in the key index
@@ -35,8 +36,8 @@ record HistorySize(long bytes, long heapBytes) {
     }
 
     /**
-     * Passes the size of each key's history to {@code action}, and may omit keys that have none. The sizes do not depend on
-     * how much a compaction has removed so far. Writer thread only.
+     * Passes the size of each key's history to {@code action}, and may omit keys that have none. The sizes do not
+     * depend on how much a compaction has removed so far. Writer thread only.
      */
     static void forEach(MvccStore store, KeyRange range, BiConsumer<ByteString, HistorySize> action) {
         long compacted = store.compactedRevision();
@@ -52,8 +53,9 @@ record HistorySize(long bytes, long heapBytes) {
     private static HistorySize of(KeyHistory history, int keyBytes, long compactedRevision) {
         var size = ZERO;
         int end = history.isLive() ? history.size() - 1 : history.size();
-        for (int at = history.firstKept(compactedRevision); at < end; at++)
+        for (int at = history.firstKept(compactedRevision); at < end; at++) {
             size = size.plus(history.isTombstone(at) ? ofTombstone(keyBytes) : ofPut(history.recordBytes(at)));
+        }
         return size;
     }
 

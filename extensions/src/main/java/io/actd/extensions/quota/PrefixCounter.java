@@ -32,12 +32,13 @@ final class PrefixCounter {
         var limits = quota;
         if (limits.getMaxHistoryBytes() > 0) return limits.getMaxHistoryBytes();
         long limit = defaults.getHistoryBytes();
-        if (limits.getMaxBytes() > 0)
+        if (limits.getMaxBytes() > 0) {
             limit = Math.min(
                     limit,
                     Math.max(
                             SMALL_HISTORY_BYTES,
                             LongMath.saturatedMultiply(limits.getMaxBytes(), HISTORY_PER_LIVE_BYTE)));
+        }
         var size = history;
         if (size.heapBytes() == 0) return limit;
         // The size at which a history with revisions like these has used up its heap.

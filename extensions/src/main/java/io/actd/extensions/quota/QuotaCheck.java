@@ -18,11 +18,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges one write by its net effect on each quota, before it changes the store. A limit on keys or bytes rejects a write only if
- * the write increases that figure, and the result is above the limit.
+ * Judges one write by its net effect on each quota, before it changes the store. A limit on keys or bytes rejects a
+ * write only if the write increases that figure, and the result is above the limit.
  *
- * <p>The limit on replaced and deleted revisions has another rule: puts fail once it has been reached. A delete therefore always
- * succeeds, and so does any put after a compaction.
+ * <p>The limit on replaced and deleted revisions has another rule: puts fail once it has been reached. A delete
+ * therefore always succeeds, and so does any put after a compaction.
  *
  * <p>Either check a whole request, or report each changed key once with {@link #put} or {@link #delete} and then call
  * {@link #check()}. A check throws {@link RequestException} if the write may not proceed.
@@ -52,8 +52,9 @@ final class QuotaCheck {
     private void checkHistory(@Nullable PrefixCounter counter) {
         if (counter == null || historyFailure != null) return;
         long limit = counter.historyLimitBytes(defaults);
-        if (limit > 0 && counter.history.bytes() >= limit)
+        if (limit > 0 && counter.history.bytes() >= limit) {
             historyFailure = exceeded(counter.prefix, count(limit, "byte") + " of history, which a compaction frees");
+        }
     }
 
     /** Reports that the key will not exist. */
@@ -64,8 +65,9 @@ final class QuotaCheck {
     private void change(@Nullable PrefixCounter innermost, ByteString key, LiveSize after) {
         if (innermost == null) return;
         var change = after.minus(LiveSize.of(store.index().historyOf(key)));
-        for (var counter = innermost; counter != null; counter = counter.parent)
+        for (var counter = innermost; counter != null; counter = counter.parent) {
             growth.merge(counter, change, LiveSize::plus);
+        }
     }
 
     private @Nullable RequestException failure() {
@@ -73,10 +75,12 @@ final class QuotaCheck {
             var quota = entry.getKey().quota;
             var used = entry.getKey().used;
             var change = entry.getValue();
-            if (exceeds(used.keys(), change.keys(), quota.getMaxKeys()))
+            if (exceeds(used.keys(), change.keys(), quota.getMaxKeys())) {
                 return exceeded(quota.getPrefix(), count(quota.getMaxKeys(), "key"));
-            if (exceeds(used.bytes(), change.bytes(), quota.getMaxBytes()))
+            }
+            if (exceeds(used.bytes(), change.bytes(), quota.getMaxBytes())) {
                 return exceeded(quota.getPrefix(), count(quota.getMaxBytes(), "byte"));
+            }
         }
         return historyFailure;
     }
@@ -130,10 +134,12 @@ final class QuotaCheck {
         for (RequestOp op : ops) {
             if (op.hasRequestPut()) {
                 var put = op.getRequestPut();
-                if (put.getIgnoreValue())
+                if (put.getIgnoreValue()) {
                     puts.computeIfAbsent(
                             put.getKey(), key -> (long) store.index().liveBytes(key) - key.size());
-                else puts.put(put.getKey(), (long) put.getValue().size());
+                } else {
+                    puts.put(put.getKey(), (long) put.getValue().size());
+                }
             } else if (op.hasRequestDeleteRange()) {
                 var range = KeyRange.of(
                         op.getRequestDeleteRange().getKey(),

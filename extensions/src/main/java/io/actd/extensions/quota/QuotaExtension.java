@@ -80,8 +80,9 @@ public final class QuotaExtension implements Extension, StateExtension {
                 var quota = usage.getQuota();
                 if (quota.getMaxKeys() > 0) series.call((double) quota.getMaxKeys(), prefix, "keys");
                 if (quota.getMaxBytes() > 0) series.call((double) quota.getMaxBytes(), prefix, "bytes");
-                if (usage.getHistoryLimitBytes() > 0)
+                if (usage.getHistoryLimitBytes() > 0) {
                     series.call((double) usage.getHistoryLimitBytes(), prefix, "history_bytes");
+                }
             });
         });
     }

@@ -27,8 +27,9 @@ public record QuotaList(QuotaListRequest request) implements Query, UserOperatio
         }
         var user = AuthState.of(state).user(caller.identity().user());
         for (var quota : table.roles()) {
-            if (caller.isRoot() || (user != null && user.getRolesList().contains(quota.getRole())))
+            if (caller.isRoot() || (user != null && user.getRolesList().contains(quota.getRole()))) {
                 response.addRoleQuotas(quota);
+            }
         }
         return Result.of(response);
     }

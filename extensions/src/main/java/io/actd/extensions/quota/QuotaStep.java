@@ -45,8 +45,9 @@ final class QuotaStep implements ApplyStep {
      */
     @Override
     public Result apply(State state, InternalRaftRequest entry, Function<InternalRaftRequest, Result> next) {
-        if (!entry.hasQuotaDefaults() || entry.getClientRequestId().isEmpty() || tenant(state, entry) != null)
+        if (!entry.hasQuotaDefaults() || entry.getClientRequestId().isEmpty() || tenant(state, entry) != null) {
             return next.apply(entry);
+        }
         var unlimited = entry.getQuotaDefaults().toBuilder().clearRequestIdBytes();
         return next.apply(entry.toBuilder().setQuotaDefaults(unlimited).build());
     }

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The quotas of prefixes and roles, and how much of each prefix is used.
  *
- * <p>Only the limits are stored. The usage is counted from the key index when a quota is loaded or created, and then follows the
- * writes of the store. Without a quota of a prefix, the table does not listen to the store at all.
+ * <p>Only the limits are stored. The usage is counted from the key index when a quota is loaded or created, and then
+ * follows the writes of the store. Without a quota of a prefix, the table does not listen to the store at all.
  *
  * <p>The history of a prefix consists of its replaced and deleted revisions. It is counted again at each compaction.
  */
@@ -67,7 +67,9 @@ public final class QuotaTable implements Table, WriteListener {
     private volatile List<ByteString> prefixes = List.of();
     /** The number of quotas of both kinds. */
     private volatile int size;
-    /** Replaced after each change of a quota, so that no entry stays that another thread has computed during the change. */
+    /**
+     * Replaced after each change of a quota, so that no entry stays that another thread has computed during the change.
+     */
     private volatile Map<String, CachedUser> users = new ConcurrentHashMap<>();
 
     private QuotaTable(StateExtension.Source source) {
@@ -123,7 +125,10 @@ public final class QuotaTable implements Table, WriteListener {
         return prefixes;
     }
 
-    /** Returns the defaults for a command that this member proposes now; null if none apply. A command must not call this. */
+    /**
+     * Returns the defaults for a command that this member proposes now; null if none apply. A command must not call
+     * this.
+     */
     public @Nullable QuotaDefaults defaults() {
         int quotas = size;
         return quotas > 0 && cluster.allows(Feature.EXTENSIONS) ? capacity.defaults(store, quotas) : null;
@@ -292,8 +297,9 @@ public final class QuotaTable implements Table, WriteListener {
     }
 
     private void grow(@Nullable PrefixCounter innermost, LiveSize change) {
-        for (var counter = innermost; counter != null; counter = counter.parent)
+        for (var counter = innermost; counter != null; counter = counter.parent) {
             uncommitted.merge(counter, change, LiveSize::plus);
+        }
     }
 
     @Override

@@ -53,8 +53,9 @@ final class RecentWrites {
         for (var sample : samples) {
             double seconds = (double) (now - sample.nanos) / SECOND_NANOS;
             if (seconds > WINDOW_SECONDS) continue;
-            if (sample.revision >= compactedRevision)
+            if (sample.revision >= compactedRevision) {
                 return new Window(sample.revision, shortened ? Math.max(1, seconds) : WINDOW_SECONDS);
+            }
             shortened = true;
         }
         return new Window(Long.MAX_VALUE, WINDOW_SECONDS);

@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the rates and the number of watches that the quotas of roles allow each user on this member. It keeps state only
- * for users that have such a limit. Thread-safe.
+ * Enforces the rates and the number of watches that the quotas of roles allow each user on this member. It keeps state
+ * only for users that have such a limit. Thread-safe.
  */
 final class RoleLimits implements CallListener {
     private final Map<String, UserRates> rates = new ConcurrentHashMap<>();
@@ -40,8 +40,8 @@ final class RoleLimits implements CallListener {
     }
 
     /**
-     * Counts a client's call, or fails it if its user has exceeded a rate. Status, logins, keep-alives and watch streams are
-     * exempt, because a client that cannot make them loses its leases and watches.
+     * Counts a client's call, or fails it if its user has exceeded a rate. Status, logins, keep-alives and watch
+     * streams are exempt, because a client that cannot make them loses its leases and watches.
      */
     @Override
     public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
@@ -50,7 +50,9 @@ final class RoleLimits implements CallListener {
         if (tenant == null
                 || call.policy().priority() == Operation.Priority.STATUS
                 || method.descriptor().isClientStreaming()
-                || request instanceof AuthenticateRequest) return null;
+                || request instanceof AuthenticateRequest) {
+            return null;
+        }
         long now = call.state().clock().nanoTime();
         var used = rates.get(tenant.user());
         if (used == null) {

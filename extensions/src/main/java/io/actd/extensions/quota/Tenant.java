@@ -40,8 +40,9 @@ record Tenant(String user, long id, RoleQuota limits, long maxKeys) {
             for (var permission : role.getKeyPermissionList()) {
                 var counter = quotas.innermost(KeyRange.of(permission.getKey(), permission.getRangeEnd()));
                 limited |= counter != null;
-                if (permission.getPermType() != Permission.Type.READ)
+                if (permission.getPermType() != Permission.Type.READ) {
                     maxKeys.put(counter, orUnlimited(counter == null ? 0 : counter.quota.getMaxKeys()));
+                }
             }
         }
         if (!limited) return null;

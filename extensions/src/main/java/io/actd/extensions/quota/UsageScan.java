@@ -138,15 +138,17 @@ final class UsageScan {
     private int branchLength(byte[] key) {
         for (int at = total.name.length; at + delimiter.length <= key.length; at++) {
             if (key[at] == delimiter[0]
-                    && Arrays.equals(key, at, at + delimiter.length, delimiter, 0, delimiter.length))
+                    && Arrays.equals(key, at, at + delimiter.length, delimiter, 0, delimiter.length)) {
                 return at + delimiter.length;
+            }
         }
         return -1;
     }
 
     private void checkDeadline() {
-        if (steps++ % STEPS_PER_DEADLINE_CHECK == 0 && expired.getAsBoolean())
+        if (steps++ % STEPS_PER_DEADLINE_CHECK == 0 && expired.getAsBoolean()) {
             throw new RequestException(EtcdError.DEADLINE_EXCEEDED);
+        }
     }
 
     private List<PrefixUsage> toUsages(Ranking ranking) {
@@ -183,7 +185,9 @@ final class UsageScan {
         }
     }
 
-    /** Keeps the first tallies in an order: as many as the limit and {@link #MAX_NAME_BYTES} allow, but at least one. */
+    /**
+     * Keeps the first tallies in an order: as many as the limit and {@link #MAX_NAME_BYTES} allow, but at least one.
+     */
     private static final class Ranking {
         final TreeSet<Tally> first;
 

@@ -7,8 +7,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token buckets of one user, each with the tokens of one second. A request takes from all of them or from none. Guava's
- * {@code RateLimiter} can neither do that, nor tell the time to wait, nor use the member's clock. Thread-safe.
+ * The token buckets of one user, each with the tokens of one second. A request takes from all of them or from none.
+ * Guava's {@code RateLimiter} can neither do that, nor tell the time to wait, nor use the member's clock. Thread-safe.
  */
 final class UserRates {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -39,15 +39,16 @@ final class UserRates {
     }
 
     /**
-     * Counts a request and returns null, or returns the limit that it must wait for longest. A request that is larger than a
-     * bucket needs a full one, and later requests wait for the rest.
+     * Counts a request and returns null, or returns the limit that it must wait for longest. A request that is larger
+     * than a bucket needs a full one, and later requests wait for the rest.
      */
     synchronized @Nullable Exceeded tryAcquire(RoleQuota limits, boolean writes, int requestBytes, long nowNanos) {
         long elapsedNanos = Math.max(0, nowNanos - refilledNanos);
         refilledNanos += elapsedNanos;
-        for (var bucket : all)
+        for (var bucket : all) {
             bucket.taken = Math.max(
                     0, bucket.taken - (double) bucket.rate.applyAsLong(limits) * elapsedNanos / NANOS_PER_SECOND);
+        }
         var needed = writes ? all : List.of(requests);
         Exceeded longest = null;
         for (var bucket : needed) {
@@ -55,8 +56,9 @@ final class UserRates {
             double missing = bucket.taken + Math.min(bucket == bytes ? requestBytes : 1, limit) - limit;
             if (limit == 0 || missing <= 0) continue;
             var wait = Duration.ofMillis((long) Math.ceil(missing * 1000 / limit));
-            if (longest == null || wait.compareTo(longest.retryAfter()) > 0)
+            if (longest == null || wait.compareTo(longest.retryAfter()) > 0) {
                 longest = new Exceeded(limit + " " + bucket.unit + " per second", wait);
+            }
         }
         if (longest != null) return longest;
         for (var bucket : needed) {

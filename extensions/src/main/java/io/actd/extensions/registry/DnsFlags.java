@@ -60,8 +60,9 @@ final class DnsFlags {
 
     private static List<InetSocketAddress> recursors(Flags flags) {
         var texts = flags.list("dns-recursors");
-        if (texts.isEmpty())
+        if (texts.isEmpty()) {
             return List.copyOf(ResolverConfig.getCurrentConfig().servers());
+        }
         if (texts.equals(List.of("none"))) return List.of();
         var recursors = new ArrayList<InetSocketAddress>();
         for (var text : texts) {
@@ -86,8 +87,9 @@ final class DnsFlags {
             throw invalid;
         }
         var host = address.getHost();
-        if (address.getPortOrDefault(0) == 0 || !(host.equals("localhost") || InetAddresses.isInetAddress(host)))
+        if (address.getPortOrDefault(0) == 0 || !(host.equals("localhost") || InetAddresses.isInetAddress(host))) {
             throw invalid;
+        }
         return new InetSocketAddress(host, address.getPort());
     }
 

@@ -15,17 +15,22 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 
-/** Starts the DNS server if {@code --listen-dns-urls} is set, and the health checks if {@code --health-check-networks} is set. */
+/**
+ * Starts the DNS server if {@code --listen-dns-urls} is set, and the health checks if {@code --health-check-networks}
+ * is set.
+ */
 public final class RegistryExtension implements Extension {
     @Override
     public void validate(Flags flags) {
         var prefix = flags.text("service-prefix");
         // Without the slash, /services would also cover /services-private/.
-        if (!prefix.endsWith("/"))
+        if (!prefix.endsWith("/")) {
             throw new IllegalArgumentException("--service-prefix must end with a slash (set to \"" + prefix + "\")");
+        }
         DnsFlags.of(flags);
-        if (!checkNetworks(flags).isEmpty() && prefix.startsWith("/health/"))
+        if (!checkNetworks(flags).isEmpty() && prefix.startsWith("/health/")) {
             throw new IllegalArgumentException("--service-prefix must be outside /health/, which health checks use");
+        }
     }
 
     @Override

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A set of times that only grows, in constant space: when it has too many intervals, it fills the smallest gap. A single
- * upper bound would not do, because one time from a clock that was a year ahead would cover that whole year.
+ * A set of times that only grows, in constant space: when it has too many intervals, it fills the smallest gap. A
+ * single upper bound would not do, because one time from a clock that was a year ahead would cover that whole year.
  */
 final class ForgottenTimes {
     private static final int MAX_INTERVALS = 16;

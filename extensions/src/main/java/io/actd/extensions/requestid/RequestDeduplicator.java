@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class RequestDeduplicator implements ApplyStep {
     @Override
     public void prepare(State state, InternalRaftRequest.Builder entry, Command command, @Nullable RequestId id) {
-        if (id != null)
+        if (id != null) {
             entry.setClientRequestId(RequestFingerprint.of(id, command).toBytes());
+        }
     }
 
     @Override
@@ -51,8 +52,9 @@ final class RequestDeduplicator implements ApplyStep {
         long limit = entry.getQuotaDefaults().getRequestIdBytes();
         long maxUserBytes = limit > 0 ? limit : Long.MAX_VALUE;
         var error = table.check(key, now, maxUserBytes);
-        if (error != null)
+        if (error != null) {
             throw reject(table, error, new RequestId.ClusterTime(now, table.usableMillis(key.user(), now)).toString());
+        }
         try {
             var result = next.apply(entry);
             int maxBytes =
@@ -62,8 +64,9 @@ final class RequestDeduplicator implements ApplyStep {
             return result;
         } catch (RequestException e) {
             // This error is not kept, so that the client can send the same ID again when the alarm has ended.
-            if (e.error() != EtcdError.NO_SPACE)
+            if (e.error() != EtcdError.NO_SPACE) {
                 table.add(key, record(fingerprint, ResultCodec.encode(e.toFailure())), now, maxUserBytes);
+            }
             throw e;
         }
     }

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Set;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Deduplicates the commands whose policy says {@code DEDUPLICATED}. A member without it ignores request IDs, as etcd does. */
+/**
+ * Deduplicates the commands whose policy says {@code DEDUPLICATED}. A member without it ignores request IDs, as etcd
+ * does.
+ */
 public final class RequestIdExtension implements Extension, StateExtension {
     public static final Bucket BUCKET = Bucket.EXTENSION_12;
 

@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Safety depends on no clock.</b> The table remembers the creation times of the IDs that it evicts, and
  * {@link #check} rejects those times. An ID that was added is therefore always either found or rejected.
  *
- * <p><b>One user cannot evict much of what others need.</b> A partition has the IDs that one user has created in one hour, and
- * evicts its oldest IDs first. When the whole table is full, the largest partition shrinks. The division into hours keeps the IDs
- * from a wrong clock apart from the others. A log entry may also limit all partitions of its user together.
+ * <p><b>One user cannot evict much of what others need.</b> A partition has the IDs that one user has created in one
+ * hour, and evicts its oldest IDs first. When the whole table is full, the largest partition shrinks. The division into
+ * hours keeps the IDs from a wrong clock apart from the others. A log entry may also limit all partitions of its user
+ * together.
  *
- * <p><b>A clock that is set back repeats times.</b> A new ID with the time of an evicted one then looks like a retry. To make that
- * rare, results stay for a day while there is room. If the current time was evicted nevertheless, {@link #usableMillis} tells the
- * client a later one.
+ * <p><b>A clock that is set back repeats times.</b> A new ID with the time of an evicted one then looks like a retry.
+ * To make that rare, results stay for a day while there is room. If the current time was evicted nevertheless,
+ * {@link #usableMillis} tells the client a later one.
  *
  * <p>All times are Unix milliseconds from the log. The limits are part of the replicated behavior: changing one needs a
  * new {@link Feature}. Only {@link #get} and {@link #sizeBytes} may run outside the writer thread.
@@ -145,8 +146,9 @@ public final class RequestTable implements Table {
     @Nullable
     EtcdError check(Key key, long commandMillis, long maxUserBytes) {
         long validFrom = commandMillis - RETENTION_MILLIS;
-        if (key.time() < validFrom || skipEvicted(key.user(), key.time()) > key.time())
+        if (key.time() < validFrom || skipEvicted(key.user(), key.time()) > key.time()) {
             return EtcdError.REQUEST_ID_TOO_OLD;
+        }
         var partition = partitions.get(key.owner());
         boolean filling = sizeBytes > MAX_BYTES - MAX_PARTITION_BYTES / 2
                 || (partition != null
@@ -219,7 +221,10 @@ public final class RequestTable implements Table {
         saveState();
     }
 
-    /** Evicts a user's oldest results. If the limit was lowered, each command evicts only a little more than it has added. */
+    /**
+     * Evicts a user's oldest results. If the limit was lowered, each command evicts only a little more than it has
+     * added.
+     */
     private void limitUser(long user, long maxBytes, int addedBytes) {
         var own = List.copyOf(partitions
                 .subMap(new Owner(user, 0), new Owner(user, Long.MAX_VALUE))
@@ -242,7 +247,9 @@ public final class RequestTable implements Table {
         saveState();
     }
 
-    /** Evicts about {@link #EVICTION_BYTES} of the oldest results, but only those whose time is below {@code before}. */
+    /**
+     * Evicts about {@link #EVICTION_BYTES} of the oldest results, but only those whose time is below {@code before}.
+     */
     private Partition evict(Partition partition, long before) {
         var owner = partition.owner();
         long evicted = partition.evicted();

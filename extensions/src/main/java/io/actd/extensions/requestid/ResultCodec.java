@@ -39,7 +39,9 @@ public final class ResultCodec {
     /** Above this size, only the revision of a response is kept. */
     static final int MAX_BYTES = 64 << 10;
 
-    /** The same for a tenant near its limit, because evicted results take space until the storage engine reclaims them. */
+    /**
+     * The same for a tenant near its limit, because evicted results take space until the storage engine reclaims them.
+     */
     static final int REDUCED_MAX_BYTES = 1 << 10;
 
     private static final int MAX_DETAIL_CHARS = 1024;
@@ -63,7 +65,10 @@ public final class ResultCodec {
 
     private ResultCodec() {}
 
-    /** Returns whether a retry can get a response of this type. For any other type, it only learns that the command was applied. */
+    /**
+     * Returns whether a retry can get a response of this type. For any other type, it only learns that the command was
+     * applied.
+     */
     public static boolean canKeep(Descriptors.Descriptor type) {
         return RESPONSES.stream()
                 .anyMatch(response -> response.getDescriptorForType().equals(type));
@@ -88,7 +93,9 @@ public final class ResultCodec {
             var record = encode(type, revision, out -> {
                 out.writeMessageNoTag(
                         response.toBuilder().clearField(header(response)).build());
-                if (deferred != null) for (var read : deferred.reads()) write(read, out);
+                if (deferred != null) {
+                    for (var read : deferred.reads()) write(read, out);
+                }
             });
             if (record.length <= maxBytes) return record;
         }
@@ -133,8 +140,9 @@ public final class ResultCodec {
             List<@Nullable Read> reads = new ArrayList<>();
             while (!in.isAtEnd()) {
                 var read = read(in);
-                if (read != null && read.revision().complete() < store.compactedRevision())
+                if (read != null && read.revision().complete() < store.compactedRevision()) {
                     throw unavailable(revision, "compacted");
+                }
                 reads.add(read);
             }
             return reads.stream().allMatch(Objects::isNull)

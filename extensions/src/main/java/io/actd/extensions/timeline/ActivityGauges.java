@@ -39,8 +39,9 @@ record ActivityGauges(MetricRegistry registry, RecentActivity activity) {
     private void perClient(String name, String help, ToDoubleBiFunction<ClientLoad, Double> value) {
         registry.gauges(name, help, List.of("client"), series -> {
             var report = activity.report(MAX_CLIENTS);
-            for (var load : report.getClientsList())
+            for (var load : report.getClientsList()) {
                 series.call(value.applyAsDouble(load, report.getSeconds()), load.getClient());
+            }
         });
     }
 }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one member knows about the age of the backups. The download of a snapshot does not count as a saved backup, because the client
- * may fail to store it. Thread-safe.
+ * What one member knows about the age of the backups. The download of a snapshot does not count as a saved backup,
+ * because the client may fail to store it. Thread-safe.
  */
 final class BackupAges {
     private static final long MAX_AGE_MILLIS = Duration.ofDays(3650).toMillis();

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The counters of a bounded number of clients, among which are the busiest. This is Space-Saving (Metwally, Agrawal and El Abbadi,
- * 2005), but it evicts half of the clients at a time, so that counting needs no order. Thread-safe; only a new client takes a lock.
- * What is added to a client during its eviction may be lost.
+ * The counters of a bounded number of clients, among which are the busiest. This is Space-Saving (Metwally, Agrawal and
+ * El Abbadi, 2005), but it evicts half of the clients at a time, so that counting needs no order. Thread-safe; only a
+ * new client takes a lock. What is added to a client during its eviction may be lost.
  */
 final class BusiestClients {
     static final int CAPACITY = 256;

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a client's call in the {@link RecentActivity}: a unary call when it ends, and a stream with each message. Like
- * {@link CallTimes} it takes no lock, so a call that fails while it sends a message may be counted inexactly.
+ * Records a client's call in the {@link RecentActivity}: a unary call when it ends, and a stream with each message.
+ * Like {@link CallTimes} it takes no lock, so a call that fails while it sends a message may be counted inexactly.
  */
 final class CallMeter implements CallListener.Observer {
     private static final int MAX_KEY_BYTES = 128;

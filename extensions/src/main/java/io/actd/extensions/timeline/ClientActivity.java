@@ -20,9 +20,10 @@ record ClientActivity(ClientActivityRequest request, Timeline timeline) implemen
     @Override
     public CompletionStage<ClientActivityResponse> execute(Call call) {
         long id = request.getMemberId();
-        if (id == 0 || id == call.member().memberId())
+        if (id == 0 || id == call.member().memberId()) {
             return CompletableFuture.completedFuture(
                     withHeader(timeline.activity().report(), call));
+        }
         EtcdError.MEMBER_NOT_FOUND.throwIf(call.member().state().members().find(id) == null);
         return timeline.reports().observe(id).thenApply(seen -> {
             EtcdError.NO_REPORT.throwIf(!seen.hasResponded());

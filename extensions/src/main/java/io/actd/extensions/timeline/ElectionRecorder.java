@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the elections in which this member takes part. Every voter learns from the vote request whether the election follows a
- * transfer or a timeout. Only the former leader knows the reason for a transfer, so its event takes precedence. Thread-safe.
+ * Records the elections in which this member takes part. Every voter learns from the vote request whether the election
+ * follows a transfer or a timeout. Only the former leader knows the reason for a transfer, so its event takes
+ * precedence. Thread-safe.
  */
 final class ElectionRecorder {
     private final StateView state;
@@ -76,12 +77,15 @@ final class ElectionRecorder {
         if (now.term() == transferTerm) {
             boolean knowsFormer = led.hasLeader() && led.term() == now.term() - 1;
             var cause = (knowsFormer ? name(led.leader()) : "the leader") + " handed over";
-            if (transfer == null || !knowsFormer) event.setCause(cause).setPrecedence(2);
-            else
+            if (transfer == null || !knowsFormer) {
+                event.setCause(cause).setPrecedence(2);
+            } else {
                 handover = event.setCause(cause + ", because " + transfer.text())
-                        .setTransferReason(transfer.name()).setPrecedence(3)
+                        .setTransferReason(transfer.name())
+                        .setPrecedence(3)
                         .setFailure(transfer.isFailure())
                         .build();
+            }
         } else if (state.membership().isVoter(led.leader())) {
             event.setCause(led.isLeader() ? name(led.leader()) + " had lost its quorum" : timeout())
                     .setFailure(true)

@@ -24,7 +24,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the events of a member into sentences for its {@link RecentHistory}. Any user may read these sentences, so they name no client.
+ * Turns the events of a member into sentences for its {@link RecentHistory}. Any user may read these sentences, so they
+ * name no client.
  */
 final class EventRecorder {
     private static final String REQUESTED = "requested by a client";
@@ -37,7 +38,9 @@ final class EventRecorder {
     private final ElectionRecorder elections;
     private volatile boolean caughtUp;
 
-    /** The number of active alarms, which tells whether a command has changed one. Only the applier's events change it. */
+    /**
+     * The number of active alarms, which tells whether a command has changed one. Only the applier's events change it.
+     */
     private int alarms;
 
     EventRecorder(ReadApi member) {
@@ -129,19 +132,27 @@ final class EventRecorder {
                 + name(state, alarm.getMemberID());
         var event = event(Kind.ALARM, summary, REQUESTED).setFailure(raised);
         if (isInternal(request)) {
-            if (alarm.getAlarm() != AlarmType.NOSPACE)
+            if (alarm.getAlarm() != AlarmType.NOSPACE) {
                 event.setCause(raised ? "the hashes of the stores differed" : "the store was replaced");
-            else if (!raised) event.setCause("there was space again");
-            else if (alarm.getMemberID() != history.memberId()) event.setCause("its store, heap or disk was full");
-            else event.setCause(shortage()).setPrecedence(1);
+            } else if (!raised) {
+                event.setCause("there was space again");
+            } else if (alarm.getMemberID() != history.memberId()) {
+                event.setCause("its store, heap or disk was full");
+            } else {
+                event.setCause(shortage()).setPrecedence(1);
+            }
         }
         add(entry, 0, event);
     }
 
-    /** Guesses the cause of this member's NOSPACE alarm. The write that did not fit is unknown, so 90 % of a limit counts as full. */
+    /**
+     * Guesses the cause of this member's NOSPACE alarm. The write that did not fit is unknown, so 90 % of a limit
+     * counts as full.
+     */
     private String shortage() {
-        if (state.maintenance().exceedsQuota(1 + state.store().space().sizeBytes() / 10))
+        if (state.maintenance().exceedsQuota(1 + state.store().space().sizeBytes() / 10)) {
             return "its store had reached the space quota";
+        }
         var heap = memory.of(MemoryBudgets.Budget.STATE);
         return heap.usedBytes() > heap.limitBytes() * 0.9
                 ? "its heap was full"
@@ -155,19 +166,24 @@ final class EventRecorder {
     private void recordConfChange(Entry entry, List<Member> before) {
         var table = state.members();
         if (before.equals(table.all())
-                || ConfChanges.isAutomatic(entry.payload().bytes())) return;
+                || ConfChanges.isAutomatic(entry.payload().bytes())) {
+            return;
+        }
         var cause = ConfChanges.isReplacement(entry.payload().bytes()) ? "its disk was lost" : REQUESTED;
         for (var old : before) {
             var now = table.find(old.getID());
-            if (now == null) addChange(entry, old, "was removed", cause);
-            else if (old.getIsLearner() && !now.getIsLearner())
+            if (now == null) {
+                addChange(entry, old, "was removed", cause);
+            } else if (old.getIsLearner() && !now.getIsLearner()) {
                 addChange(entry, now, "became a voter", "it had caught up, and was promoted");
-            else if (!old.getPeerURLsList().equals(now.getPeerURLsList()))
+            } else if (!old.getPeerURLsList().equals(now.getPeerURLsList())) {
                 addChange(entry, now, "got other peer URLs", cause);
+            }
         }
         for (var now : table.all()) {
-            if (before.stream().noneMatch(old -> old.getID() == now.getID()))
+            if (before.stream().noneMatch(old -> old.getID() == now.getID())) {
                 addChange(entry, now, "was added as a " + (now.getIsLearner() ? "learner" : "voter"), cause);
+            }
         }
     }
 
@@ -180,8 +196,9 @@ final class EventRecorder {
      * is left out, because this member does not know when it was first applied.
      */
     private void add(Entry entry, long subject, ClusterEvent.Builder event) {
-        if (caughtUp || elections.hasWon(entry.term()))
+        if (caughtUp || elections.hasWon(entry.term())) {
             history.addEvent(event.setId(entry.index() + "-" + Long.toHexString(subject)));
+        }
     }
 
     private void recordSent(long peer, boolean delivered, boolean corrupt) {

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The peer URLs at which this member has recently met another cluster, or another incarnation of its own. Thread-safe. */
+/**
+ * The peer URLs at which this member has recently met another cluster, or another incarnation of its own. Thread-safe.
+ */
 final class OtherIncarnations {
     /** How long a URL is remembered. This must be longer than the interval at which it is seen again. */
     private static final Duration TTL = Duration.ofSeconds(30);
@@ -24,8 +26,9 @@ final class OtherIncarnations {
 
     synchronized void add(String url) {
         var known = urls();
-        if (url.length() <= MAX_URL_CHARS && (known.size() < MAX_URLS || known.contains(url)))
+        if (url.length() <= MAX_URL_CHARS && (known.size() < MAX_URLS || known.contains(url))) {
             seenNanos.put(url, clock.nanoTime());
+        }
     }
 
     synchronized List<String> urls() {

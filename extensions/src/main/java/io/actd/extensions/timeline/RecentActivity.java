@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The busiest clients of the last 10 to 20 seconds, and the slowest requests of the last one to two minutes. Its memory is bounded,
- * however many clients there are. Times are readings of {@link #nanoTime}. Thread-safe.
+ * The busiest clients of the last 10 to 20 seconds, and the slowest requests of the last one to two minutes. Its memory
+ * is bounded, however many clients there are. Times are readings of {@link #nanoTime}. Thread-safe.
  */
 final class RecentActivity implements CallListener {
     private static final int MAX_NAME_CHARS = 128;
@@ -98,9 +98,11 @@ final class RecentActivity implements CallListener {
                 .setCost(totalCost)
                 .setSeconds(Math.max(1, now - recent.startNanos()) / 1e9);
         for (var client : ranked) {
-            if (report.getClientsCount() < maxClients)
+            if (report.getClientsCount() < maxClients) {
                 report.addClients(client.getValue().report(client.getKey().toString(), totalCost));
-            else others.add(client.getValue());
+            } else {
+                others.add(client.getValue());
+            }
         }
         if (others.cost() > 0) report.addClients(others.report("others", totalCost));
         return report.addAllSlowest(slowest(now));

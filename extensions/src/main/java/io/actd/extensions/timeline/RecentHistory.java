@@ -24,8 +24,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The latest samples of each member, and the latest events of each kind. Each addition gets a sequence number, so that readers can ask for
- * what is new. Times are kept on a monotonic clock, so that setting a member's clock does not reorder them. Thread-safe.
+ * The latest samples of each member, and the latest events of each kind. Each addition gets a sequence number, so that
+ * readers can ask for what is new. Times are kept on a monotonic clock, so that setting a member's clock does not
+ * reorder them. Thread-safe.
  */
 public final class RecentHistory {
     static final int MAX_SAMPLES = 360;
@@ -121,15 +122,17 @@ public final class RecentHistory {
 
     /** Adds the samples and events of a peer whose monotonic clock is ahead by this much. */
     synchronized void addReport(long peer, MemberReport report, long offsetMillis) {
-        for (var sample : report.getSamplesList())
+        for (var sample : report.getSamplesList()) {
             add(sample.toBuilder()
                     .setMemberId(peer)
                     .setUnixMillis(sample.getUnixMillis() - offsetMillis)
                     .build());
-        for (var event : report.getEventsList())
+        }
+        for (var event : report.getEventsList()) {
             merge(event.toBuilder()
                     .setUnixMillis(event.getUnixMillis() - offsetMillis)
                     .build());
+        }
     }
 
     synchronized void removeSamplesIf(Predicate<Long> member) {
@@ -174,8 +177,9 @@ public final class RecentHistory {
                 .limit(PAGE_SAMPLES)
                 .toList();
         long step = clockStepMillis();
-        for (var sample : page)
+        for (var sample : page) {
             response.addSamples(sample.value.toBuilder().setUnixMillis(sample.value.getUnixMillis() + step));
+        }
         if (page.size() == PAGE_SAMPLES) response.setMore(true).setPosition(position(page.getLast().sequence));
     }
 

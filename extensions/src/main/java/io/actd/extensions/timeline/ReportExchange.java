@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Asks members for what is new in their {@link RecentHistory}, and answers their requests. Callers
- * share one request to each peer, and its result for half a second. Thread-safe.
+ * Asks members for what is new in their {@link RecentHistory}, and answers their requests. Callers share one request to
+ * each peer, and its result for half a second. Thread-safe.
  */
 public final class ReportExchange {
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
@@ -67,8 +67,9 @@ public final class ReportExchange {
     public CompletionStage<Map<Long, Observation>> observeAll() {
         CompletionStage<ImmutableMap.Builder<Long, Observation>> all =
                 CompletableFuture.completedStage(ImmutableMap.builder());
-        for (var each : member.state().members().all())
+        for (var each : member.state().members().all()) {
             all = all.thenCombine(observe(each.getID()), (map, seen) -> map.put(each.getID(), seen));
+        }
         return all.thenApply(ImmutableMap.Builder::buildOrThrow);
     }
 
@@ -80,12 +81,13 @@ public final class ReportExchange {
     }
 
     /**
-     * Asks a member, which may be this one, and adds its samples and events to the history. Each attempt waits for an election timeout,
-     * but for at least a second.
+     * Asks a member, which may be this one, and adds its samples and events to the history. Each attempt waits for an
+     * election timeout, but for at least a second.
      */
     CompletionStage<Observation> observe(long id) {
-        if (id != member.memberId() && !connections.isConnected(id))
+        if (id != member.memberId() && !connections.isConnected(id)) {
             return CompletableFuture.completedStage(Observation.NONE);
+        }
         var result = new CompletableFuture<Observation>();
         var earlier = shared.putIfAbsent(id, result);
         if (earlier != null) return earlier;
@@ -112,8 +114,9 @@ public final class ReportExchange {
 
     private CompletionStage<Observation> ask(long peer, int attempts) {
         return askOnce(peer).thenCompose(first -> {
-            if (attempts == 1 || (first.hasResponded() && !first.isSlow(electionTimeout)))
+            if (attempts == 1 || (first.hasResponded() && !first.isSlow(electionTimeout))) {
                 return CompletableFuture.completedFuture(first);
+            }
             if (!connections.isConnected(peer)) return CompletableFuture.completedFuture(Observation.NONE);
             return ask(peer, attempts - 1)
                     .thenApply(next ->
@@ -132,8 +135,9 @@ public final class ReportExchange {
                 .ask(peer, request.build(), timeout)
                 .thenApplyAsync(
                         response -> {
-                            if (response.isEmpty())
+                            if (response.isEmpty()) {
                                 return new Observation(MemberReport.getDefaultInstance(), timeout.toMillis(), 0);
+                            }
                             var report = response.get().getReportResponse().getReport();
                             long roundTrip = history.monotonicMillis() - sentMillis;
                             history.addReport(peer, report, offset(report.getMonotonicMillis(), sentMillis, roundTrip));
@@ -147,8 +151,9 @@ public final class ReportExchange {
     }
 
     /**
-     * Returns by how much a peer's clock is certainly ahead. The peer has read its clock at some time during the round trip. If that lasted
-     * from 100 to 120, a reading of 110 proves nothing, and a reading of 150 proves an offset of 30.
+     * Returns by how much a peer's clock is certainly ahead. The peer has read its clock at some time during the round
+     * trip. If that lasted from 100 to 120, a reading of 110 proves nothing, and a reading of 150 proves an offset of
+     * 30.
      */
     private static long offset(long peerMillis, long sentMillis, long roundTripMillis) {
         return peerMillis - Math.clamp(peerMillis, sentMillis, sentMillis + roundTripMillis);
@@ -171,8 +176,9 @@ public final class ReportExchange {
     private MemberReport ownReport(HistoryPosition after) {
         var report = history.report(after).setActivity(activity.get());
         for (var other : member.state().members().all()) {
-            if (other.getID() != member.memberId() && !connections.isConnected(other.getID()))
+            if (other.getID() != member.memberId() && !connections.isConnected(other.getID())) {
                 report.addDisconnectedPeers(other.getID());
+            }
         }
         return report.build();
     }

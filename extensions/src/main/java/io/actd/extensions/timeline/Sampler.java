@@ -28,7 +28,10 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the member's metrics at regular intervals, and adds a sample for the console's charts to its history. Not thread-safe. */
+/**
+ * Reads the member's metrics at regular intervals, and adds a sample for the console's charts to its history. Not
+ * thread-safe.
+ */
 final class Sampler {
     private static final Logger log = LoggerFactory.getLogger(Sampler.class);
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(10);
@@ -36,7 +39,9 @@ final class Sampler {
     /** Tests shorten the interval with this setting of the actor system. */
     private static final String INTERVAL_SETTING = "actd.sample-interval";
 
-    /** The peers' samples are fetched after this many samples, so that they outlive a crash while no console is open. */
+    /**
+     * The peers' samples are fetched after this many samples, so that they outlive a crash while no console is open.
+     */
     private static final int SAMPLES_PER_FETCH = 3;
 
     /** These unary methods do not count as requests, because they wait by design or only observe the cluster. */
@@ -99,9 +104,10 @@ final class Sampler {
                 .mapToDouble(CounterDataPointSnapshot::getValue)
                 .sum();
         var latencies = new long[HistogramBuckets.B1.bounds().size() + 1];
-        for (var series : histogram("etcd_server_request_duration_seconds"))
+        for (var series : histogram("etcd_server_request_duration_seconds")) {
             Arrays.setAll(
                     latencies, i -> latencies[i] + series.getClassicBuckets().getCount(i));
+        }
         var fsyncs = histogram("etcd_disk_wal_fsync_duration_seconds");
         return new Totals(
                 environment.clock().nanoTime(),

@@ -5,7 +5,9 @@ import io.actd.extensions.OpenedMember;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of one member's timeline. They all exist by the time that the member serves its first call. Thread-safe. */
+/**
+ * The parts of one member's timeline. They all exist by the time that the member serves its first call. Thread-safe.
+ */
 public final class Timeline {
     private final RecentActivity activity;
     private volatile @Nullable EventRecorder recorder;

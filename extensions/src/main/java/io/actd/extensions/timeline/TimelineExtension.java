@@ -5,7 +5,10 @@ import io.actd.extensions.MemberSetup;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
 
-/** Records events, samples and the activity of clients. It serves ClientActivity, and offers a {@link Timeline} to the doctor. */
+/**
+ * Records events, samples and the activity of clients. It serves ClientActivity, and offers a {@link Timeline} to the
+ * doctor.
+ */
 public final class TimelineExtension implements Extension {
     @Override
     public void setUp(MemberSetup setup) {

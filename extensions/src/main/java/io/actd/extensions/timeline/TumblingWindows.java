@@ -3,7 +3,10 @@ package io.actd.extensions.timeline;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** A value for the current window of time, and one for the window before it. Thread-safe; only a new window takes a lock. */
+/**
+ * A value for the current window of time, and one for the window before it. Thread-safe; only a new window takes a
+ * lock.
+ */
 final class TumblingWindows<T> {
     /** The two values, which cover the time from {@code startNanos} until before {@code endNanos}. */
     record Recent<T>(T previous, T current, long startNanos, long endNanos) {}

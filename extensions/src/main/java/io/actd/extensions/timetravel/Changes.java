@@ -106,8 +106,9 @@ public record Changes(ChangesRequest request) implements Query {
             if (request.getByRevision()) change.setSummary(page.summaries().get(response.getChangesCount()));
             response.addChanges(change);
         }
-        if (after.compareTo(Position.endOf(state.store().compactedRevision())) < 0)
+        if (after.compareTo(Position.endOf(state.store().compactedRevision())) < 0) {
             throw new ReadCompactedException(compacted);
+        }
         var last = page.last();
         if (last != null) {
             var token = ByteBuffer.allocate(TOKEN_BYTES).putLong(last.main()).putInt(last.sub());

@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many keys that were deleted in the revisions {@code (afterRevision, lastRevision]}, and that an undo can still restore.
+ * Many keys that were deleted in the revisions {@code (afterRevision, lastRevision]}, and that an undo can still
+ * restore.
  *
  * @param prefix common to those keys; null if the reader may not read all of it
  * @param unixMillis the time of the last revision; 0 if it is unknown

@@ -15,13 +15,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers where the history that is not compacted has many deletes, so that nobody has to scan it for them. It sees each change
- * once, when it is written or loaded, and needs constant memory.
+ * Remembers where the history that is not compacted has many deletes, so that nobody has to scan it for them. It sees
+ * each change once, when it is written or loaded, and needs constant memory.
  *
- * <p>A script may delete a folder in many requests. So a revision continues the previous run of deletes if its keys are in the same
- * folder, and no key was put there meanwhile. A folder is a prefix that ends with a slash. A run can grow from one subfolder to its parent.
+ * <p>A script may delete a folder in many requests. So a revision continues the previous run of deletes if its keys are
+ * in the same folder, and no key was put there meanwhile. A folder is a prefix that ends with a slash. A run can grow
+ * from one subfolder to its parent.
  *
- * <p>A revision that deletes only keys of one Pekko entity is the routine clean-up of an application, and does not count.
+ * <p>A revision that deletes only keys of one Pekko entity is the routine clean-up of an application, and does not
+ * count.
  *
  * <p>Only the writer thread may report changes. Any thread may call {@link #runs}.
  */
@@ -35,7 +37,8 @@ final class MassDeletes implements WriteListener {
      * Deletes in the revisions {@code (afterRevision, lastRevision]}.
      *
      * @param prefix common to all deleted keys
-     * @param sampleKeys up to 32 of the deleted keys, from the first on. Like the prefix and {@code lastKey}, they are truncated to 1 KiB
+     * @param sampleKeys up to 32 of the deleted keys, from the first on. Like the prefix and {@code lastKey}, they are
+     *     truncated to 1 KiB
      */
     record Run(
             long afterRevision,
@@ -138,8 +141,9 @@ final class MassDeletes implements WriteListener {
     private void publish(Run run) {
         var all = new ArrayList<>(runs);
         all.removeIf(earlier -> earlier.afterRevision == run.afterRevision);
-        if (all.size() == MAX_RUNS)
+        if (all.size() == MAX_RUNS) {
             all.remove(Collections.min(all.subList(0, MAX_RUNS / 2), Comparator.comparingLong(Run::keys)));
+        }
         all.add(run);
         runs = List.copyOf(all);
     }

@@ -3,7 +3,10 @@ package io.actd.extensions.timetravel;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes the keys of {@code actd-pekko-persistence} by their names, under any prefix. A name has one character for each byte. */
+/**
+ * Recognizes the keys of {@code actd-pekko-persistence} by their names, under any prefix. A name has one character for
+ * each byte.
+ */
 final class PekkoKeys {
     private static final Pattern FOLDER = Pattern.compile("(journal|snapshot|state)(-[a-z]{1,16})?/");
     private static final Pattern INDEX_FOLDER = Pattern.compile("(journal|state)-[a-z]{1,16}/");
@@ -18,8 +21,8 @@ final class PekkoKeys {
     }
 
     /**
-     * Returns the persistence ID of a key after its last slash, or null if the key has none. Other programs also have a folder
-     * {@code state/}, so the ID of a durable state must have the separator of Pekko's {@code PersistenceId}.
+     * Returns the persistence ID of a key after its last slash, or null if the key has none. Other programs also have a
+     * folder {@code state/}, so the ID of a durable state must have the separator of Pekko's {@code PersistenceId}.
      */
     static @Nullable String entityOf(String name) {
         if (!isJournal(name) && !(name.contains("state/") && name.contains("|"))) return null;

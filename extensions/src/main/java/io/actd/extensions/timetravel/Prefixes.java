@@ -8,7 +8,9 @@ import java.util.TreeSet;
 
 /** A set of key prefixes. Immutable. */
 public final class Prefixes {
-    /** No element is a prefix of another, so only the greatest one that is not above a key can be a prefix of that key. */
+    /**
+     * No element is a prefix of another, so only the greatest one that is not above a key can be a prefix of that key.
+     */
     private final NavigableSet<byte[]> sorted = new TreeSet<>(Arrays::compareUnsigned);
 
     /** Creates the set. The prefixes may overlap. */

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of keys that an undo refuses to change. Their clients rely on revisions and versions, which no write can restore, or on
- * being the only writer. The store has no record of a key's purpose, so a kind is recognized by the name, the value and the lease.
- * The console's import has similar rules in {@code transfer.js}.
+ * The kinds of keys that an undo refuses to change. Their clients rely on revisions and versions, which no write can
+ * restore, or on being the only writer. The store has no record of a key's purpose, so a kind is recognized by the
+ * name, the value and the lease. The console's import has similar rules in {@code transfer.js}.
  *
  * <p>The rules differ between releases. So they are checked before a proposal, and never when an entry is applied.
  */

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads how a key range has changed. Each method visits the keys of the range once in the index, and reads only the
- * records that it returns. Unlike that of a {@link HistoryReader}, its cost does not depend on the writes to other keys.
+ * records that it returns. Unlike that of a {@link HistoryReader}, its cost does not depend on the writes to other
+ * keys.
  *
  * <p>Results do not depend on the progress of a compaction at or below the oldest revision that they are asked for. A
  * caller other than the writer must check {@link MvccStore#compactedRevision} afterwards, and expect a
@@ -124,7 +125,10 @@ final class RangeHistory {
         this.store = store;
     }
 
-    /** Returns the first changes between two positions, both exclusive: at most {@code limit}, and about {@link #PAGE_BYTES}. */
+    /**
+     * Returns the first changes between two positions, both exclusive: at most {@code limit}, and about
+     * {@link #PAGE_BYTES}.
+     */
     Page changes(Position after, Position before, Filter filter, boolean newestFirst, int limit) {
         var found = firstChanges(after, before, filter, newestFirst, limit + 1);
         var events = events(found, limit, after.main);
@@ -177,8 +181,9 @@ final class RangeHistory {
         for (var change : read(pairs, oldestRevision)) {
             var event = Event.newBuilder();
             if (change.earlier != null) event.setPrevKv(change.earlier);
-            if (change.later != null) event.setKv(change.later);
-            else {
+            if (change.later != null) {
+                event.setKv(change.later);
+            } else {
                 long revision = found.get(events.size()).position.main;
                 event.setType(Event.EventType.DELETE)
                         .setKv(KeyValue.newBuilder()
@@ -204,7 +209,10 @@ final class RangeHistory {
         return best.stream().sorted(order).toList();
     }
 
-    /** Passes the changes in {@code (after, to]} to the visitor, key by key. If it returns false, the rest of that key is skipped. */
+    /**
+     * Passes the changes in {@code (after, to]} to the visitor, key by key. If it returns false, the rest of that key
+     * is skipped.
+     */
     private void visit(
             long after, long to, Filter filter, boolean newestFirst, BiPredicate<Change, KeySlice.Cursor> visitor) {
         // Keys are often written in ascending order; then this direction finds the best changes first.
@@ -216,8 +224,9 @@ final class RangeHistory {
             for (int i = 0; i <= last - first; i++) {
                 int at = newestFirst ? last - i : first + i;
                 if (filter.deletesOnly && !history.isTombstone(at)) continue;
-                if (!visitor.test(new Change(new Position(history.main(at), history.sub(at)), history, at), keys))
+                if (!visitor.test(new Change(new Position(history.main(at), history.sub(at)), history, at), keys)) {
                     break;
+                }
             }
         }
     }
@@ -233,8 +242,8 @@ final class RangeHistory {
     }
 
     /**
-     * Returns the first key with which the {@link #extent} or the number of visited keys would exceed a limit, or null if there is
-     * none. It is never the first key of the range. Reads only the index, and only up to that key.
+     * Returns the first key with which the {@link #extent} or the number of visited keys would exceed a limit, or null
+     * if there is none. It is never the first key of the range. Reads only the index, and only up to that key.
      */
     @Nullable
     ByteString splitKey(long earlier, long later, int maxKeys, long maxBytes, int maxVisitedKeys) {
@@ -247,8 +256,9 @@ final class RangeHistory {
                 count++;
                 bytes += pair.bytes();
             }
-            if (visited > 0 && (count > maxKeys || bytes > maxBytes || visited >= maxVisitedKeys))
+            if (visited > 0 && (count > maxKeys || bytes > maxBytes || visited >= maxVisitedKeys)) {
                 return ByteString.copyFrom(keys.key());
+            }
         }
         return null;
     }
@@ -274,8 +284,8 @@ final class RangeHistory {
     }
 
     /**
-     * Passes each selected key that was written between two revisions and exists at one of them to {@code action}, in ascending
-     * order. The writer may put or delete that key in the action.
+     * Passes each selected key that was written between two revisions and exists at one of them to {@code action}, in
+     * ascending order. The writer may put or delete that key in the action.
      */
     void differences(long earlier, long later, Predicate<byte[]> selected, Consumer<Difference> action) {
         var pairs = new ArrayList<Pair>();
@@ -312,8 +322,9 @@ final class RangeHistory {
         var next =
                 store.reader().optimisticRead(oldestRevision).fetch(selection).iterator();
         var differences = new ArrayList<Difference>(pairs.size());
-        for (var pair : pairs)
+        for (var pair : pairs) {
             differences.add(new Difference(pair.earlier < 0 ? null : next.next(), pair.later < 0 ? null : next.next()));
+        }
         return differences;
     }
 }

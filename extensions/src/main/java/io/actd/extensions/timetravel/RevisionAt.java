@@ -40,8 +40,9 @@ public record RevisionAt(RevisionAtRequest request) implements Query, UserOperat
             var found = spans.get(ended - 1);
             // The earliest time at which a later revision may have been written.
             long next = ended < spans.size() ? spans.get(ended).firstMillis() : found.lastMillis();
-            if (next <= millis && found.revision() < recorded.getLast().revision())
+            if (next <= millis && found.revision() < recorded.getLast().revision()) {
                 response.setPrecisionMillis(millis - next + 1);
+            }
             return Result.of(response.setRevision(found.revision()));
         }
         var oldest = spans.stream()

@@ -17,10 +17,10 @@ import java.util.List;
  * The replicated map between revisions and the times that the proposing members put into their commands. Modified by
  * the writer thread, readable from any thread.
  *
- * <p>The map is a sequence of {@link TimeSpan}s in chunks, each of which is one record of bucket {@code revision_times}.
- * A new span covers one millisecond and enters level 0. When a level overflows, its two oldest chunks are thinned into
- * one chunk of the next level. So at least the last 3 968 milliseconds with a write are exact, older ones lose precision
- * in proportion to their age, and there are never more than 65 536 spans.
+ * <p>The map is a sequence of {@link TimeSpan}s in chunks, each of which is one record of bucket
+ * {@code revision_times}. A new span covers one millisecond and enters level 0. When a level overflows, its two oldest
+ * chunks are thinned into one chunk of the next level. So at least the last 3 968 milliseconds with a write are exact,
+ * older ones lose precision in proportion to their age, and there are never more than 65 536 spans.
  */
 final class RevisionTimes implements Table {
     private static final int CHUNK_SPANS = 128;
@@ -93,8 +93,8 @@ final class RevisionTimes implements Table {
     }
 
     /**
-     * Loads the map of a store. A map that does not end at the store's revision is discarded: etcd or a restore has added
-     * revisions whose times are unknown.
+     * Loads the map of a store. A map that does not end at the store's revision is discarded: etcd or a restore has
+     * added revisions whose times are unknown.
      */
     static RevisionTimes load(BufferedBackend backend, long revision, long compactedRevision) {
         var times = new RevisionTimes(backend, revision, compactedRevision);
@@ -161,8 +161,9 @@ final class RevisionTimes implements Table {
 
     /** Removes the chunks that have only compacted revisions. */
     synchronized void trim(long compactedRevision) {
-        while (!chunks.isEmpty() && chunks.getFirst().lastRevision() < compactedRevision)
+        while (!chunks.isEmpty() && chunks.getFirst().lastRevision() < compactedRevision) {
             backend.delete(TimeTravelExtension.BUCKET, chunks.removeFirst().key());
+        }
     }
 
     @Override
@@ -186,7 +187,9 @@ final class RevisionTimes implements Table {
     synchronized long millisOf(long revision) {
         for (var chunk : chunks.reversed()) {
             if (revision <= chunk.afterRevision) continue;
-            for (var span : chunk.spans) if (revision <= span.revision()) return span.lastMillis();
+            for (var span : chunk.spans) {
+                if (revision <= span.revision()) return span.lastMillis();
+            }
             break;
         }
         return 0;

@@ -5,8 +5,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The period in which consecutive revisions were written, in milliseconds since the epoch, both ends inclusive. The times
- * come from the clocks of different members, so those of a sequence of spans need not ascend.
+ * The period in which consecutive revisions were written, in milliseconds since the epoch, both ends inclusive. The
+ * times come from the clocks of different members, so those of a sequence of spans need not ascend.
  *
  * @param revision the last of the revisions; they begin after that of the previous span
  */
@@ -69,7 +69,10 @@ record TimeSpan(long firstMillis, long lastMillis, long revision) {
         return ended;
     }
 
-    /** Returns at most {@code limit} spans for the same revisions. Joins close neighbours first, so that pauses stay exact. */
+    /**
+     * Returns at most {@code limit} spans for the same revisions. Joins close neighbours first, so that pauses stay
+     * exact.
+     */
     static List<TimeSpan> thinned(List<TimeSpan> spans, int limit) {
         var ordered = longestAscending(spans);
         ordered.set(0); // the spans at both ends have no neighbour here that could bound their times
@@ -77,7 +80,9 @@ record TimeSpan(long firstMillis, long lastMillis, long revision) {
         var kept = retain(spans, ordered);
         while (kept.size() > limit) {
             int at = 1; // the first span stays, because it may be where the map begins
-            for (int i = 2; i < kept.size() - 1; i++) if (joinedMillis(kept, i) < joinedMillis(kept, at)) at = i;
+            for (int i = 2; i < kept.size() - 1; i++) {
+                if (joinedMillis(kept, i) < joinedMillis(kept, at)) at = i;
+            }
             kept.set(at, joined(kept, at));
             kept.remove(at + 1);
         }
@@ -98,7 +103,10 @@ record TimeSpan(long firstMillis, long lastMillis, long revision) {
         return joined.lastMillis - joined.firstMillis;
     }
 
-    /** Selects as many spans as possible whose times are about in order, so that a wrong clock cannot widen its neighbours. */
+    /**
+     * Selects as many spans as possible whose times are about in order, so that a wrong clock cannot widen its
+     * neighbours.
+     */
     private static BitSet longestAscending(List<TimeSpan> spans) {
         var lengths = new int[spans.size()];
         var previous = new int[spans.size()];
@@ -106,8 +114,10 @@ record TimeSpan(long firstMillis, long lastMillis, long revision) {
         for (int i = 0; i < spans.size(); i++) {
             previous[i] = -1;
             for (int j = i - 1; j >= lengths[i]; j--) {
-                if (lengths[j] < lengths[i] || spans.get(j).lastMillis > spans.get(i).lastMillis + MAX_DISORDER_MILLIS)
+                if (lengths[j] < lengths[i]
+                        || spans.get(j).lastMillis > spans.get(i).lastMillis + MAX_DISORDER_MILLIS) {
                     continue;
+                }
                 lengths[i] = lengths[j] + 1;
                 previous[i] = j;
             }

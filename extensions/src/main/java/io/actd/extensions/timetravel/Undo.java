@@ -21,8 +21,8 @@ import io.actd.statemachine.operation.Writes;
 import java.util.LinkedHashSet;
 
 /**
- * Atomically restores a range to its content at a revision. It passes over its {@link UndoPlan} twice, to check and to write, so
- * that its values are never all in memory.
+ * Atomically restores a range to its content at a revision. It passes over its {@link UndoPlan} twice, to check and to
+ * write, so that its values are never all in memory.
  */
 public record Undo(UndoRequest request) implements Command {
     /** A restored key is still in the index, which only adds a revision to it. It may also rejoin a lease. */
@@ -56,8 +56,8 @@ public record Undo(UndoRequest request) implements Command {
     }
 
     /**
-     * Rejects an undo of a {@link ProtectedKey}. Unlike {@link #cost}, this also keeps a request with an ID out of the log. The result
-     * holds until the undo is applied, because any change to its range makes it fail.
+     * Rejects an undo of a {@link ProtectedKey}. Unlike {@link #cost}, this also keeps a request with an ID out of the
+     * log. The result holds until the undo is applied, because any change to its range makes it fail.
      */
     @Override
     public void requireBoundedWork(State state) {

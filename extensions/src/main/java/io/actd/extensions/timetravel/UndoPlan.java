@@ -38,7 +38,9 @@ final class UndoPlan {
         this.history = new RangeHistory(store, KeyRange.of(request.getKey(), request.getRangeEnd()));
     }
 
-    /** Returns the extent of the undo, or throws {@link RequestException} if it is not possible. Reads only the index. */
+    /**
+     * Returns the extent of the undo, or throws {@link RequestException} if it is not possible. Reads only the index.
+     */
     RangeHistory.Extent check() {
         long to = request.getToRevision();
         long since = request.getUnchangedSince();
@@ -54,8 +56,9 @@ final class UndoPlan {
                 keys > MAX_RANGE_KEYS,
                 "the range has " + keys + " keys, and the limit is " + MAX_RANGE_KEYS + "; undo smaller ranges");
         var changed = guarded ? history.firstChangedAfter(since) : null;
-        if (changed != null)
+        if (changed != null) {
             throw new RequestException(EtcdError.UNDO_CONFLICT, quote(changed) + " changed after revision " + since);
+        }
         var extent = history.extent(to, revision);
         EtcdError.UNDO_TOO_LARGE.throwIf(
                 extent.keys() > MAX_KEYS || extent.bytes() > MAX_BYTES,

@@ -16,8 +16,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 
 /**
- * Reports what an {@link Undo} would change now, or the error with which its revisions, size or keys would make it fail. On request, it
- * splits a range that is too large into steps, each of which the client applies as an ordinary undo.
+ * Reports what an {@link Undo} would change now, or the error with which its revisions, size or keys would make it
+ * fail. On request, it splits a range that is too large into steps, each of which the client applies as an ordinary
+ * undo.
  *
  * @param deadlineNanos the planning of steps stops at this {@code Clock.clientNanoTime}; 0 for never
  */

@@ -8,7 +8,10 @@ import io.actd.statemachine.operation.State;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Selects the mass deletes that an operator should know of. It costs a few lookups in the key index for each, and no I/O. */
+/**
+ * Selects the mass deletes that an operator should know of. It costs a few lookups in the key index for each, and no
+ * I/O.
+ */
 public final class UndoableDeletes {
     /** A delete of fewer keys counts only if they were a tenth of the store. */
     private static final long MANY_KEYS = 1000;

@@ -193,9 +193,10 @@ class AuditTest {
         try (var server = start(Set.of(AuditKind.WRITE))) {
             var op = RequestOp.newBuilder()
                     .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(bytes("evidence")));
-            for (int i = 0; i < 400; i++)
+            for (int i = 0; i < 400; i++) {
                 op = RequestOp.newBuilder()
                         .setRequestTxn(TxnRequest.newBuilder().addSuccess(op));
+            }
             var txn = op.getRequestTxn();
             TestServer.errorOf(() -> server.call("etcdserverpb.KV/Txn", txn, TxnResponse.getDefaultInstance()));
 

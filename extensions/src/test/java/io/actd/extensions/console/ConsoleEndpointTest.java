@@ -73,7 +73,8 @@ class ConsoleEndpointTest {
     @Test
     void rootPath_redirectsOnlyBrowsersToTheConsole() throws Exception {
         assertEquals(404, get("/").statusCode());
-        for (var response : List.of(get("/ui"), send("GET", "/", "Accept", "text/html,*/*;q=0.8")))
+        for (var response : List.of(get("/ui"), send("GET", "/", "Accept", "text/html,*/*;q=0.8"))) {
             assertEquals("ui/", response.headers().firstValue("Location").orElseThrow());
+        }
     }
 }

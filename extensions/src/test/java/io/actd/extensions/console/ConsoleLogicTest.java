@@ -25,8 +25,9 @@ class ConsoleLogicTest {
             for (var module : modules) Files.copy(module, dir.resolve(module.getFileName()));
         }
         Files.createDirectory(dir.resolve("lib"));
-        for (var library : ConsoleEndpoint.LIBRARIES.entrySet())
+        for (var library : ConsoleEndpoint.LIBRARIES.entrySet()) {
             copy(library.getValue(), dir.resolve(library.getKey()));
+        }
         Files.writeString(dir.resolve("package.json"), "{\"type\": \"module\"}");
         var tests = copy("logic.test.js", dir.resolve("logic.test.js"));
 

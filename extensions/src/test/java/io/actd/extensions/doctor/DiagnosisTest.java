@@ -113,8 +113,8 @@ class DiagnosisTest {
                 .setIsLearner(true);
         var text = findings(true).toString();
         assertTrue(
-                text.contains(
-                        "The missing voters are m2, m3. Of the reachable members, m4 has applied most, up to log entry 8."),
+                text.contains("The missing voters are m2, m3. Of the reachable members, m4"
+                        + " has applied most, up to log entry 8."),
                 text);
         assertTrue(text.contains("start m4 once with --force-new-cluster"), text);
         assertFalse(text.contains("actdctl"), text);
@@ -249,7 +249,8 @@ class DiagnosisTest {
         var election = ClusterEvent.newBuilder()
                 .setKind(ClusterEvent.Kind.ELECTION)
                 .setFailure(true)
-                .setCause("m2 handed over, because " + TransferReason.SLOW_CPU.text()).setTransferReason(TransferReason.SLOW_CPU.name());
+                .setCause("m2 handed over, because " + TransferReason.SLOW_CPU.text())
+                .setTransferReason(TransferReason.SLOW_CPU.name());
         events.addAll(Collections.nCopies(3, election.build()));
         expect("slow-leader");
         assertTrue(findings(true).get(0).getAdvice().contains("CPU limit"));

@@ -137,11 +137,12 @@ class LeasePageTest {
         for (var request : List.of(
                 LeaseListRequest.newBuilder().setLimit(-1),
                 filter("x".repeat(1025)),
-                LeaseListRequest.newBuilder().setPageToken(bytes("x"))))
+                LeaseListRequest.newBuilder().setPageToken(bytes("x")))) {
             assertEquals(
                     EtcdError.INVALID_REQUEST,
                     assertThrows(RequestException.class, () -> LeasePage.validate(request.build()))
                             .error());
+        }
     }
 
     private static LeaseListRequest.Builder filter(String text) {
@@ -155,8 +156,9 @@ class LeasePageTest {
         lease(16);
         lease(255, IntStream.range(20, 40).mapToObj(i -> "job/" + i).toArray(String[]::new));
         assertEquals(List.of(List.of(10L, 16L)), ids(filter("10")));
-        for (var text : List.of("255", "FF", "0xff", "00000000000000ff", "JOB/"))
+        for (var text : List.of("255", "FF", "0xff", "00000000000000ff", "JOB/")) {
             assertEquals(List.of(List.of(255L)), ids(filter(text)), text);
+        }
         for (var text : List.of("-2", "fffffffffffffffe")) assertEquals(List.of(List.of(-2L)), ids(filter(text)), text);
         var found = pages(filter("b/39")).getFirst().getFirst();
         assertEquals(List.of(bytes("job/39")), found.getKeysList());
@@ -166,8 +168,9 @@ class LeasePageTest {
     @Test
     void pekkoLease_isListedWithItsOwner() {
         lease(1, "release/notes");
-        for (var key : List.of("pekko/lease/sbr", "pekko/loan/sbr"))
+        for (var key : List.of("pekko/lease/sbr", "pekko/loan/sbr")) {
             machine.put(put(key, "shop@host:7355\n" + new UUID(1, 2)).setLease(1));
+        }
         assertEquals(List.of("pekko/lease/sbr pekko/lease/sbr 0"), locks());
         var lock = pages(filter("")).getFirst().getFirst().getLocks(0);
         assertEquals(HeldLock.Kind.PEKKO_LEASE, lock.getKind());
@@ -185,12 +188,14 @@ class LeasePageTest {
     void keysNamedAfterTheirLease_areNotCalledALockOrAnElection() {
         for (int id = 1; id <= 120; id++) {
             lease(id);
-            for (var name : List.of("/nodes/", "/leader/"))
+            for (var name : List.of("/nodes/", "/leader/")) {
                 machine.put(put(name + Long.toHexString(id), "node-" + id).setLease(id));
+            }
             machine.put(put("/alive/" + Long.toHexString(id), "").setLease(id));
         }
-        for (var name : List.of("/nodes/", "/leader/", "/alive/"))
+        for (var name : List.of("/nodes/", "/leader/", "/alive/")) {
             assertEquals(List.of(HeldLock.Kind.UNKNOWN), kinds(name), name);
+        }
     }
 
     @Test

@@ -35,8 +35,9 @@ class PekkoDecoderTest {
                 .setSerializerId(serializer)
                 .setPayload(org.apache.pekko.protobufv3.internal.ByteString.copyFrom(data.toByteArray()));
         var write = MessageFormats.AtomicWrite.newBuilder();
-        for (int i = 1; i <= events; i++)
+        for (int i = 1; i <= events; i++) {
             write.addPayloadBuilder().setSequenceNr(i).setPayload(payload);
+        }
         return ByteString.copyFrom(write.build().toByteArray());
     }
 
@@ -115,17 +116,19 @@ class PekkoDecoderTest {
     @Test
     void malformedValue_hasAProblem() {
         var valid = write(1, JSON, copyFromUtf8("{}"));
-        for (int length = 0; length < valid.size(); length++)
+        for (int length = 0; length < valid.size(); length++) {
             assertFalse(decode(EVENT_KEY, valid.substring(0, length), 0)
                     .orElseThrow()
                     .getProblem()
                     .isEmpty());
-        for (var key : List.of("pekko/state/cart", "pekko/snapshot/cart\0" + "0".repeat(16)))
+        }
+        for (var key : List.of("pekko/state/cart", "pekko/snapshot/cart\0" + "0".repeat(16))) {
             assertEquals(
                     "The value is malformed.",
                     decode(copyFromUtf8(key), ByteString.fromHex("037fffffff"), 0)
                             .orElseThrow()
                             .getProblem());
+        }
     }
 
     @Test

@@ -117,8 +117,9 @@ class SearchTest {
         machine.put(put("3", "").setValue(StoredObjects.secret("hunter").concat(bytes("\0")))); // malformed
         assertEquals(List.of(List.of("1")), pages(search("", "replicas: 3").setValues(true)));
         assertEquals(List.of(List.of("2")), pages(search("", "password").setValues(true)));
-        for (var hidden : List.of("hunter", "aHVudGVy", "helm"))
+        for (var hidden : List.of("hunter", "aHVudGVy", "helm")) {
             assertEquals(List.of(List.of()), pages(search("", hidden).setValues(true)));
+        }
     }
 
     @Test
@@ -142,8 +143,9 @@ class SearchTest {
 
     @Test
     void expandingKubernetesObjects_endAPage() {
-        for (int i = 0; i < 5; i++)
+        for (int i = 0; i < 5; i++) {
             machine.put(put("a" + i, "").setValue(StoredObjects.podWithEmptyContainers(200_000)));
+        }
         machine.put("z", "needle");
         assertEquals(
                 List.of(List.of(), List.of("z")), pages(search("", "needle").setValues(true)));
@@ -168,10 +170,11 @@ class SearchTest {
         for (var request : List.of(
                 search("", "").setLimit(-1),
                 search("", "x".repeat(1025)),
-                search("b", "").setPageToken(bytes("a"))))
+                search("b", "").setPageToken(bytes("a")))) {
             assertEquals(
                     EtcdError.INVALID_REQUEST,
                     StateMachineFixture.errorOf(Operations.read(machine.state(), new Search(request.build()))));
+        }
     }
 
     @Tag("rotating")

@@ -94,8 +94,9 @@ class JoinAcceptorTest {
                 flags("m4", 4).clearPeerUrls(),
                 flags("m4", 4).addPeerUrls("nonsense"),
                 flags("", 4),
-                flags("x".repeat(254), 4)))
+                flags("x".repeat(254), 4))) {
             assertEquals(Kind.PERMANENT, request(flags, 4).getKind(), flags::toString);
+        }
         assertEquals(3, table().all().size());
     }
 

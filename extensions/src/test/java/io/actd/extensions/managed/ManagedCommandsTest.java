@@ -34,8 +34,9 @@ class ManagedCommandsTest {
 
     @BeforeEach
     void bootstrap() {
-        for (long id = 1; id <= 3; id++)
+        for (long id = 1; id <= 3; id++) {
             machine.change(ConfChanges.bootstrap(member(id).build()));
+        }
         update(ManagedUpdate.newBuilder()
                 .setEnable(MembershipSettings.newBuilder()
                         .setVoters(3)
@@ -129,8 +130,9 @@ class ManagedCommandsTest {
     void manyJoinsAndChanges_areBounded() {
         for (long id = 4; id <= ManagedTable.MAX_MEMBERS; id++) join(member(id), 0);
         assertEquals(EtcdError.TOO_MANY_MEMBERS, errorOf(join(member(99), 0)));
-        for (int i = 0; i < ManagedTable.MAX_EVENTS; i++)
+        for (int i = 0; i < ManagedTable.MAX_EVENTS; i++) {
             configure(MembershipSettings.newBuilder().setLeaderZone("z" + i));
+        }
         assertEquals(ManagedTable.MAX_EVENTS, managed().getEventsCount());
     }
 
@@ -142,8 +144,9 @@ class ManagedCommandsTest {
                 MembershipSettings.newBuilder().setLeaderZone("z".repeat(64)),
                 MembershipSettings.newBuilder().setVoterGraceMillis(-1),
                 MembershipSettings.newBuilder().setVoterGraceMillis(2001),
-                MembershipSettings.newBuilder().setReplicaGraceMillis(Long.MAX_VALUE)))
+                MembershipSettings.newBuilder().setReplicaGraceMillis(Long.MAX_VALUE))) {
             assertEquals(EtcdError.INVALID_REQUEST, errorOf(configure(settings)));
+        }
         assertEquals(before, managed());
     }
 

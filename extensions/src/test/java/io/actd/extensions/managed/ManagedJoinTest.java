@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A process without a WAL and with managed membership. The initial members are a, b and c. Discovery finds the addresses a to f. */
+/**
+ * A process without a WAL and with managed membership. The initial members are a, b and c. Discovery finds the
+ * addresses a to f.
+ */
 class ManagedJoinTest {
     private static final Incarnation OLD = new Incarnation(9, 1, Map.of(1L, 1L));
     private static final List<String> DISCOVERED = urls("a", "b", "c", "d", "e", "f");

@@ -20,8 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the policy until it has nothing to do. A member is written as its zone and a digit, in upper case for a voter, followed by its
- * conditions. The first member leads, and prefers its successors in this order. In the results, + is a promotion, - a demotion, x a removal and &gt; a leadership transfer.
+ * Runs the policy until it has nothing to do. A member is written as its zone and a digit, in upper case for a voter,
+ * followed by its conditions. The first member leads, and prefers its successors in this order. In the results, + is a
+ * promotion, - a demotion, x a removal and &gt; a leadership transfer.
  */
 class MembershipPolicyTest {
     private static final Duration GRACE = Duration.ofMinutes(1);
@@ -109,11 +110,12 @@ class MembershipPolicyTest {
         for (int i = 0; i < 5000; i++) {
             settings.setVoters(random.nextBoolean() ? 3 : 5).setLeaderZone(random.nextBoolean() ? "b" : "");
             var members = new StringBuilder("A0");
-            for (int n = random.nextInt(9); n > 0; n--)
+            for (int n = random.nextInt(9); n > 0; n--) {
                 members.append(' ')
                         .append("ABCabcd".charAt(random.nextInt(7)))
                         .append(n)
                         .append(CONDITIONS[random.nextInt(CONDITIONS.length)]);
+            }
             long votersBefore = members.chars().filter(Character::isUpperCase).count();
             run(members.toString(), 0);
             assertTrue(view.voters().size() >= Math.min(votersBefore, settings.getVoters()), members::toString);

@@ -75,8 +75,9 @@ class PlainApiAccessTest {
                         403, client.put("b", "", AUTHORIZATION, credentials).statusCode());
             }
             assertEquals(403, client.get("b", AUTHORIZATION, alice).statusCode());
-            for (var wrong : List.of(basic("alice:no"), "Bearer no"))
+            for (var wrong : List.of(basic("alice:no"), "Bearer no")) {
                 assertEquals(401, client.get("a/1", AUTHORIZATION, wrong).statusCode(), wrong);
+            }
             assertEquals(401, client.put("a/1", "").statusCode());
             assertEquals("Bearer realm=\"actd\"", header(client.get("a/1"), "WWW-Authenticate"));
             assertEquals(400, client.get("a/1", AUTHORIZATION, "Basic !").statusCode());

@@ -10,7 +10,9 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** An HTTP client for the plain API. Bodies have one char for each byte, and headers alternate between name and value. */
+/**
+ * An HTTP client for the plain API. Bodies have one char for each byte, and headers alternate between name and value.
+ */
 record PlainClient(HttpClient http, String origin) implements AutoCloseable {
     static PlainClient of(TestServer server) {
         var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -145,11 +145,12 @@ class QuotaTest {
         var accepted = new ArrayList<InternalRaftRequest>();
         int rejections = 0;
         for (int step = 0; step < 400; step++) {
-            if (random.below(10) == 0)
+            if (random.below(10) == 0) {
                 set(
                         List.of("", "", "a", "c", "h").get(random.below(5)),
                         random.below(5),
                         random.below(2) * random.below(16));
+            }
             if (random.below(20) == 0) machine.flush();
             if (random.below(40) == 0) machine.crash();
             var before = QuotaTable.of(machine.state().current()).list(null);
@@ -213,12 +214,14 @@ class QuotaTest {
         var random = new RandomCommands(seed);
         long compared = 0;
         for (int step = 0; step < 400; step++) {
-            if (random.below(10) == 0)
+            if (random.below(10) == 0) {
                 limitHistory(List.of("", "a", "c", "h").get(random.below(4)), random.below(3) * 2000L);
+            }
             long revision = machine.state().store().revision();
-            if (random.below(20) == 0)
+            if (random.below(20) == 0) {
                 machine.apply(command()
                         .setCompaction(CompactionRequest.newBuilder().setRevision(revision - random.below(5))));
+            }
             machine.apply(random.next(revision));
             if (random.below(10) > 0) continue;
             var counted = QuotaTable.of(machine.state().current()).list(null);

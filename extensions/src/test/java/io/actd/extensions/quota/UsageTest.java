@@ -91,22 +91,24 @@ class UsageTest {
         for (int step = 1; step <= 3000; step++) {
             var key = randomBytes(random, 1 + random.nextInt(7));
             var command = StateMachineFixture.command();
-            if (random.nextInt(8) > 0)
+            if (random.nextInt(8) > 0) {
                 command.setPut(put("", "v".repeat(random.nextInt(300)))
                         .setKey(key)
                         .setLease(random.nextBoolean() ? 0 : 1L << 40));
-            else
+            } else {
                 command.setDeleteRange(delete("")
                         .setKey(key)
                         .setRangeEnd(key.size() > 2 ? KeyRange.ofPrefix(key).end() : ByteString.EMPTY));
+            }
             var applied = machine.apply(command).events();
             if (applied != null) events.addAll(applied.events());
             if (step % 700 == 0) machine.compact(machine.state().store().revision() - 100);
             if (step % 900 == 0) machine.removeCompacted();
             if (step % 1000 == 0) machine.reopen();
-            if (step % 100 == 0)
+            if (step % 100 == 0) {
                 assertEqualsScan(
                         events, randomBytes(random, random.nextInt(3)), randomBytes(random, 1 + random.nextInt(2)));
+            }
         }
     }
 
@@ -163,12 +165,14 @@ class UsageTest {
             var child = children.computeIfAbsent(
                     at < 0 ? key : key.substring(0, at + delimiter.size()),
                     name -> PrefixUsage.newBuilder().setPrefix(name));
-            if (isLive)
+            if (isLive) {
                 child.setKeys(child.getKeys() + 1)
                         .setLiveBytes(child.getLiveBytes()
                                 + key.size()
                                 + kv.getValue().size());
-            else child.setHistoryBytes(child.getHistoryBytes() + (isPut ? kv.getSerializedSize() : key.size()));
+            } else {
+                child.setHistoryBytes(child.getHistoryBytes() + (isPut ? kv.getSerializedSize() : key.size()));
+            }
         }
         return children.values().stream().map(PrefixUsage.Builder::build).toList();
     }

@@ -83,8 +83,9 @@ class RequestIdsTest {
 
     @Test
     void badId_getsClearError() {
-        for (var id : List.of("", "abc", "123-", "12345678-1234-4123-8123-123456789012", "1-" + "x".repeat(129)))
+        for (var id : List.of("", "abc", "123-", "12345678-1234-4123-8123-123456789012", "1-" + "x".repeat(129))) {
             assertEquals("INVALID_ARGUMENT " + EtcdError.REQUEST_ID_INVALID.text(), errorOf(() -> put(withId(id))));
+        }
         var error = errorOf(() -> put(withId("1-old")));
         assertTrue(error.matches("FAILED_PRECONDITION actd: request ID is too old .*time is \\d{13}"), error);
     }

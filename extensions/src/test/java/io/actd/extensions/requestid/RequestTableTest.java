@@ -159,8 +159,9 @@ class RequestTableTest {
 
     private void assertFoundOrRejected(List<Key> added) {
         for (var key : added) {
-            if (table.get(key) == null)
+            if (table.get(key) == null) {
                 assertEquals(EtcdError.REQUEST_ID_TOO_OLD, table.check(key, key.time(), NO_LIMIT));
+            }
         }
     }
 

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower never applies a write that it receives in a snapshot, but the snapshot has the result of its request ID. */
+/**
+ * A follower never applies a write that it receives in a snapshot, but the snapshot has the result of its request ID.
+ */
 @Tag("slow")
 class ResultInSnapshotTest {
     @Test

@@ -38,8 +38,9 @@ class RecentActivityTest {
     @Test
     void busyClientArrivesLateAmongMany_isFoundInBoundedMemory() {
         for (int i = 0; i < 200; i++) activity.of(user("early" + i), now).addRequest(100_000);
-        for (int i = 0; i < 50_000; i++)
+        for (int i = 0; i < 50_000; i++) {
             activity.of(user(i % 20 == 0 ? "busy" : i + "x".repeat(200)), now).addRequest(0);
+        }
         var all = names(Integer.MAX_VALUE);
         assertEquals("user:busy", all.getFirst());
         assertTrue(all.size() <= BusiestClients.CAPACITY + 1);

@@ -20,10 +20,11 @@ class RecentHistoryTest {
 
     @Test
     void manyCompactions_keepTheElectionWithItsBestCause() {
-        for (int precedence : List.of(1, 3, 2))
+        for (int precedence : List.of(1, 3, 2)) {
             history.addEvent(EventRecorder.event(ClusterEvent.Kind.ELECTION, "", "cause " + precedence)
                     .setId("7")
                     .setPrecedence(precedence));
+        }
         for (int i = 0; i < 500; i++) history.addEvent(EventRecorder.event(ClusterEvent.Kind.COMPACTION, "", ""));
         var events = history.events(ManagedMembership.getDefaultInstance());
         assertEquals(RecentHistory.MAX_EVENTS + 1, events.size());

@@ -147,8 +147,9 @@ class ChangesTest {
         assertEquals(EtcdError.KEY_NOT_PROVIDED, errorOf(ask(request().clearKey())));
         assertEquals(EtcdError.INVALID_REQUEST, errorOf(ask(request().setPageToken(bytes("x")))));
         for (var prefixes :
-                List.of(List.of(bytes("")), List.of(bytes("x".repeat(1025))), Collections.nCopies(65, bytes("x"))))
+                List.of(List.of(bytes("")), List.of(bytes("x".repeat(1025))), Collections.nCopies(65, bytes("x")))) {
             assertEquals(EtcdError.INVALID_REQUEST, errorOf(ask(request().addAllExcludePrefixes(prefixes))));
+        }
         assertEquals(
                 EtcdError.INVALID_REQUEST,
                 errorOf(ask(request().setAfterRevision(2).setToRevision(1))));

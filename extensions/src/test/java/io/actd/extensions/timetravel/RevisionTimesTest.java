@@ -116,8 +116,9 @@ class RevisionTimesTest {
     @ValueSource(longs = {CENTURY, HOUR, -HOUR, -START + 1})
     void oneOfThreeClocksIsWrong_misplacesOnlyItsOwnWrites(long error) {
         for (int i = 0; i < 6000; i++) putAt(START + i * 10_000L + (i % 3 == 2 ? error : 0));
-        for (int i = 0; i < 6000; i += 33)
+        for (int i = 0; i < 6000; i += 33) {
             assertEquals(i + 2, at(START + i * 10_000L).getRevision(), i < 2400 ? 3 : 1);
+        }
     }
 
     @ParameterizedTest
@@ -154,8 +155,8 @@ class RevisionTimesTest {
     }
 
     /**
-     * Bursts of writes whose times are out of order by up to {@code disorderMillis}, as when several members propose them. A
-     * write is certainly older than a time only if all earlier ones are too.
+     * Bursts of writes whose times are out of order by up to {@code disorderMillis}, as when several members propose
+     * them. A write is certainly older than a time only if all earlier ones are too.
      */
     @ParameterizedTest
     @ValueSource(longs = {3, 40, 900, 20_000, HOUR})

@@ -181,8 +181,9 @@ class UndoTest {
                         };
                 var result = machine.apply(command);
                 assertEquals(lagging.apply(command), result);
-                if (command.hasUndo() && result.outcome() instanceof Outcome.Success)
+                if (command.hasUndo() && result.outcome() instanceof Outcome.Success) {
                     assertEquals(content(past), content(0));
+                }
                 machine.flush();
                 var run = machine.state().store().compactor().nextRunnable();
                 if (run != null) run.step(1 + random.nextInt(8));

@@ -20,8 +20,9 @@ class UndoableDeletesTest {
     }
 
     private void fill(String prefix, int keys, long lease) {
-        for (int i = 0; i < keys; i++)
+        for (int i = 0; i < keys; i++) {
             machine.put(put("%s%04d".formatted(prefix, i), "").setLease(lease));
+        }
     }
 
     private List<String> deletes() {

@@ -19,8 +19,8 @@ import java.util.Date;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues and verifies JSON Web Tokens. A token carries its {@link JwtClaims} and expiry time, so members need not
- * store it (spec A-23). Any process with the public key can verify it. Thread-safe.
+ * Issues and verifies JSON Web Tokens. A token carries its {@link JwtClaims} and expiry time, so members need not store
+ * it (spec A-23). Any process with the public key can verify it. Thread-safe.
  */
 public final class JwtTokenProvider implements TokenProvider.Jwt {
     private static final String USER = "username";
@@ -103,8 +103,9 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
                 .claim(USER, claims.login().user())
                 .claim(REVISION, claims.login().authRevision());
         var digest = claims.digest();
-        if (digest != null)
+        if (digest != null) {
             token.claim(PASSWORD_DIGEST, digest.password()).claim(PERMISSIONS_DIGEST, digest.permissions());
+        }
         return token.expiration(new Date(time.millis() + ttl.toMillis()))
                 .signWith(key, algorithm)
                 .compact();

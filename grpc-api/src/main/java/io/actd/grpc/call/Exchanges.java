@@ -28,8 +28,8 @@ public final class Exchanges {
             AttributeKey.create("method", (Class<RpcMethod<?>>) (Class<?>) RpcMethod.class);
 
     /**
-     * The response attribute that frees its memory. The connection runs it once it has sent or dropped the bytes, or accounts for
-     * them itself.
+     * The response attribute that frees its memory. The connection runs it once it has sent or dropped the bytes, or
+     * accounts for them itself.
      */
     public static final AttributeKey<Runnable> RELEASE = AttributeKey.create("release", Runnable.class);
 
@@ -46,7 +46,8 @@ public final class Exchanges {
     /**
      * What runs on a WebSocket.
      *
-     * @param serve receives the client's bytes with arbitrary boundaries, and sends lines of UTF-8, each of which becomes one frame
+     * @param serve receives the client's bytes with arbitrary boundaries, and sends lines of UTF-8, each of which
+     *     becomes one frame
      */
     public record WebSocketSession(
             Function<Source<ByteString, ?>, StreamedBody> serve,
@@ -63,7 +64,10 @@ public final class Exchanges {
         return new Caller.Origin(address.orElse(null), null, null);
     }
 
-    /** Returns the request for a call that outlasts its HTTP exchange, so that the end of the exchange does not abandon the call. */
+    /**
+     * Returns the request for a call that outlasts its HTTP exchange, so that the end of the exchange does not abandon
+     * the call.
+     */
     public static HttpRequest withoutLifetime(HttpRequest request) {
         var origin = origin(request);
         return request.addAttribute(
@@ -83,8 +87,9 @@ public final class Exchanges {
 
     /** Hands the memory of a body over to the response that carries it. */
     public static HttpResponse owning(ResponseBody body, HttpResponse response) {
-        if (response.entity() instanceof HttpEntity.Strict strict)
+        if (response.entity() instanceof HttpEntity.Strict strict) {
             body.resize(strict.getData().length());
+        }
         var release = body.release();
         return release == null ? response : response.addAttribute(RELEASE, release);
     }

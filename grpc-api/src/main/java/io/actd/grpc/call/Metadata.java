@@ -81,7 +81,10 @@ public final class Metadata {
         deadlineNanos = Math.max(1, System.nanoTime() + Math.min(nanos, MAX_TIMEOUT_NANOS));
     }
 
-    /** Returns the caller that sent this metadata with the request. Time in the transport's queues counts toward its deadline. */
+    /**
+     * Returns the caller that sent this metadata with the request. Time in the transport's queues counts toward its
+     * deadline.
+     */
     public Caller caller(HttpRequest request) {
         var credential = token != null ? token : authorization;
         var tls = gateway
@@ -90,8 +93,9 @@ public final class Metadata {
                         .map(SslSessionInfo::getSession)
                         .orElse(null);
         var origin = Exchanges.origin(request);
-        if (credential != null && credential.startsWith(BEARER))
+        if (credential != null && credential.startsWith(BEARER)) {
             credential = credential.substring(BEARER.length()); // spec A-18
+        }
         return new Caller(
                 origin,
                 new Caller.Credentials.Presented(credential, () -> tls == null ? null : CommonName.of(tls)),
@@ -104,9 +108,7 @@ public final class Metadata {
                 put);
     }
 
-    /**
-     * Parses up to eight digits and a unit, such as {@code 5S} or {@code 250m}; otherwise returns -1.
-     */
+    /** Parses up to eight digits and a unit, such as {@code 5S} or {@code 250m}; otherwise returns -1. */
     public static long parseTimeoutNanos(String timeout) {
         int digits = timeout.length() - 1;
         if (digits < 1 || digits > 8) return MALFORMED;

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 
 /**
- * Counts the nested messages of one request before they are parsed. A message of two bytes takes about a hundred on the heap, so the
- * limit on the size of a request does not bound its memory. Only a Txn or a Decode can have many.
+ * Counts the nested messages of one request before they are parsed. A message of two bytes takes about a hundred on the
+ * heap, so the limit on the size of a request does not bound its memory. Only a Txn or a Decode can have many.
  */
 public final class NestedMessageCounter {
     /** About 5 % of the heap, and never less than the operations that a Txn may have by default. */

@@ -13,8 +13,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The body of a response that is produced while it is sent. It can write straight into the buffers of its connection, which saves a
- * copy of each byte, and tells the connection where its messages end.
+ * The body of a response that is produced while it is sent. It can write straight into the buffers of its connection,
+ * which saves a copy of each byte, and tells the connection where its messages end.
  */
 @FunctionalInterface
 public interface StreamedBody {
@@ -22,8 +22,8 @@ public interface StreamedBody {
     AttributeKey<StreamedBody> ATTRIBUTE = AttributeKey.create("streamed-body", StreamedBody.class);
 
     /**
-     * Returns the source that produces the body, which must be run once. The body consists of what the source writes to the sink and
-     * of the chunks that it emits, such as the trailers. If the source fails, the response is reset.
+     * Returns the source that produces the body, which must be run once. The body consists of what the source writes to
+     * the sink and of the chunks that it emits, such as the trailers. If the source fails, the response is reset.
      */
     Source<? extends ChunkStreamPart, ?> writeTo(ResponseSink sink);
 
@@ -35,7 +35,10 @@ public interface StreamedBody {
                         : response.entity().getDataBytes().map(ChunkStreamPart::create));
     }
 
-    /** Returns the response with this body. It also gets the body as a chunked entity, so that any pekko-http server can send it. */
+    /**
+     * Returns the response with this body. It also gets the body as a chunked entity, so that any pekko-http server can
+     * send it.
+     */
     static HttpResponse attach(HttpResponse response, ContentType type, StreamedBody body) {
         Source<HttpEntity.ChunkStreamPart, Object> chunks = Source.fromMaterializer(
                         (materializer, attributes) -> chunks(body))

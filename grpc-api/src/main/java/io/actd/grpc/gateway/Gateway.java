@@ -21,7 +21,10 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
-/** The JSON gateway: decodes requests, passes them to the {@link io.actd.requests.RequestProcessor}, and encodes the responses. */
+/**
+ * The JSON gateway: decodes requests, passes them to the {@link io.actd.requests.RequestProcessor}, and encodes the
+ * responses.
+ */
 public final class Gateway {
     private static final GrpcStatus NOT_FOUND = new GrpcStatus(GrpcStatus.NOT_FOUND, "Not Found");
     private static final GrpcStatus WRONG_METHOD = GrpcStatus.unimplemented("Method Not Allowed");
@@ -54,8 +57,9 @@ public final class Gateway {
             var method = routes.get(path);
             if (method == null) throw new RpcException(NOT_FOUND);
             var socket = request.getAttribute(Exchanges.UPGRADE);
-            if (socket.isPresent())
+            if (socket.isPresent()) {
                 return CompletableFuture.completedFuture(streams.openWebSocket(method, request, socket.get()));
+            }
             if (!isPost(request)) throw new RpcException(WRONG_METHOD);
             var headers = JsonHeaders.of(request, new Metadata());
             return method.descriptor().isServerStreaming()

@@ -13,7 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** One line of JSON for each message (spec wire.md §8.3). A line is the same whether it is encoded at once or in parts. */
+/**
+ * One line of JSON for each message (spec wire.md §8.3). A line is the same whether it is encoded at once or in parts.
+ */
 enum JsonLines implements ResponseFormat {
     INSTANCE;
 

@@ -30,9 +30,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads messages from JSON (spec wire.md §8.2), token by token.
  *
- * <p>Protobuf's {@code JsonFormat} (3.25) cannot replace it. It first builds a tree of the whole text, which takes 63 MB for a request
- * of 1.5 MB with an array of zeros in an unknown field. It also differs from etcd on 15 of 426 recorded requests: it accepts comments,
- * duplicate fields and numbers such as {@code 01}, and rejects line breaks in Base64.
+ * <p>Protobuf's {@code JsonFormat} (3.25) cannot replace it. It first builds a tree of the whole text, which takes 63
+ * MB for a request of 1.5 MB with an array of zeros in an unknown field. It also differs from etcd on 15 of 426
+ * recorded requests: it accepts comments, duplicate fields and numbers such as {@code 01}, and rejects line breaks in
+ * Base64.
  */
 final class JsonReader {
     private static final JsonFactory FACTORY = JsonFactory.builder()
@@ -98,8 +99,9 @@ final class JsonReader {
             var field = byName.get(in.currentName());
             var value = next();
             if (field == null) {
-                if (isStrict(message))
+                if (isStrict(message)) {
                     throw invalid("proto: unknown field \"" + Ascii.truncate(in.currentName(), 64, "…") + "\"");
+                }
                 skip();
                 continue;
             }
@@ -130,10 +132,13 @@ final class JsonReader {
     private void skip() throws IOException {
         int depth = 0;
         for (var token = in.currentToken(); ; token = next()) {
-            if (token.isStructStart()) depth++;
-            else if (token.isStructEnd()) depth--;
-            else if (token == JsonToken.VALUE_STRING && !isValidUnicode(in.getText()))
+            if (token.isStructStart()) {
+                depth++;
+            } else if (token.isStructEnd()) {
+                depth--;
+            } else if (token == JsonToken.VALUE_STRING && !isValidUnicode(in.getText())) {
                 throw invalid("proto: invalid escape code in string");
+            }
             if (depth == 0) return;
         }
     }
@@ -221,7 +226,9 @@ final class JsonReader {
         return (int) number;
     }
 
-    /** Decodes the current string if it is long, in the standard alphabet and without escapes. Otherwise returns null. */
+    /**
+     * Decodes the current string if it is long, in the standard alphabet and without escapes. Otherwise returns null.
+     */
     private @Nullable ByteString largeBytes() {
         if (input.limit() <= MAX_COPIED_BYTES) return null;
         int quote = (int) in.currentTokenLocation().getByteOffset();
@@ -238,8 +245,8 @@ final class JsonReader {
     }
 
     /**
-     * Reads Base64 in either alphabet, with any line breaks. A text whose length, with line breaks, is a multiple of four counts
-     * as padded, any other text as unpadded.
+     * Reads Base64 in either alphabet, with any line breaks. A text whose length, with line breaks, is a multiple of
+     * four counts as padded, any other text as unpadded.
      */
     private ByteString bytes(FieldDescriptor field, String written) throws IOException {
         var text = written.indexOf('\n') < 0 && written.indexOf('\r') < 0

@@ -55,8 +55,9 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
                 .run(materializer);
         Exchanges.onClose(request, running.first()::shutdown);
         return running.second().handle((started, failure) -> {
-            if (failure != null)
+            if (failure != null) {
                 return JsonResponses.failedStream(RpcException.of(failure).status());
+            }
             if (started.first().isEmpty()) return JsonResponses.emptyStream();
             return JsonResponses.ok(
                     sink -> write(Source.from(started.first()), sink).concatLazy(write(started.second(), sink)));
@@ -83,7 +84,9 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
                         .build());
     }
 
-    /** Accepts a WebSocket, which has one value in each frame. The token may also be in its subprotocols or in a cookie. */
+    /**
+     * Accepts a WebSocket, which has one value in each frame. The token may also be in its subprotocols or in a cookie.
+     */
     HttpResponse openWebSocket(RpcMethod<?> method, HttpRequest request, Exchanges.Upgrade upgrade) {
         var protocols = upgrade.subprotocols();
         var metadata = new Metadata();

@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the protobuf encoding of one message to JSON. The encoding may arrive in parts that end after a field or after the
- * length prefix of a nested message, so the message need not fit into memory. Protobuf's {@code JsonFormat} prints only
- * messages that are in memory as a whole.
+ * Translates the protobuf encoding of one message to JSON. The encoding may arrive in parts that end after a field or
+ * after the length prefix of a nested message, so the message need not fit into memory. Protobuf's {@code JsonFormat}
+ * prints only messages that are in memory as a whole.
  */
 final class JsonTranscoder {
     /** A message whose object is open. */

@@ -25,7 +25,9 @@ record AccessRules(Set<String> origins, Set<String> hosts) {
     boolean allowsHost(HttpRequest request) {
         if (hosts.isEmpty()
                 || hosts.contains(ANY)
-                || request.getUri().getScheme().equals("https")) return true;
+                || request.getUri().getScheme().equals("https")) {
+            return true;
+        }
         var host = request.getUri().host().address();
         return hosts.contains(host);
     }

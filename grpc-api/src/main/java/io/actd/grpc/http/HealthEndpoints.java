@@ -39,12 +39,13 @@ import org.slf4j.LoggerFactory;
 /**
  * The endpoints for probes and load balancers.
  *
- * <p>{@code /health} checks alarms, the leader, a read and the client ports, and reports the first failure as the reason (spec OP-71,
- * OP-72). With {@code serializable=true} it is a liveness probe, which passes without a leader and therefore without client ports.
+ * <p>{@code /health} checks alarms, the leader, a read and the client ports, and reports the first failure as the
+ * reason (spec OP-71, OP-72). With {@code serializable=true} it is a liveness probe, which passes without a leader and
+ * therefore without client ports.
  *
- * <p>{@code /livez} and {@code /readyz} run all their checks, even if one fails, or a single one (spec OP-73). During an election
- * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed or the member is out of space
- * or degraded, every path under {@code /readyz} fails, whichever checks it includes.
+ * <p>{@code /livez} and {@code /readyz} run all their checks, even if one fails, or a single one (spec OP-73). During
+ * an election {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed
+ * or the member is out of space or degraded, every path under {@code /readyz} fails, whichever checks it includes.
  */
 record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSupplier serving) {
     private static final Logger log = LoggerFactory.getLogger(HealthEndpoints.class);
@@ -53,7 +54,10 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
     /** Nothing else ends a local read of a disk that hangs. This is the default request timeout (spec OP-61). */
     private static final long LOCAL_READ_TIMEOUT_SECONDS = 7;
 
-    /** A check that etcd lacks. It is listed among the others only if it fails, so that a healthy member responds as etcd does. */
+    /**
+     * A check that etcd lacks. It is listed among the others only if it fails, so that a healthy member responds as
+     * etcd does.
+     */
     private static final String MEMBERSHIP = "membership";
 
     /** Completes with the text of an error, or with "" if it passes. */
@@ -126,7 +130,9 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
     private CompletionStage<HttpResponse> run(
             String type, String path, Map<String, Check> checks, ListMultimap<String, String> query) {
         var excluded = Set.copyOf(query.get("exclude"));
-        for (var name : excluded) if (!checks.containsKey(name)) log.warn("{} has no check {} to exclude", path, name);
+        for (var name : excluded) {
+            if (!checks.containsKey(name)) log.warn("{} has no check {} to exclude", path, name);
+        }
         var errors = new LinkedHashMap<String, CompletableFuture<String>>();
         checks.forEach((name, check) -> {
             if (!excluded.contains(name)) errors.put(name, check.get());
@@ -149,8 +155,9 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         var lines = new StringBuilder();
         errors.forEach((name, error) ->
                 lines.append(error.isEmpty() ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + error + "\n"));
-        if (errors.values().stream().allMatch(String::isEmpty))
+        if (errors.values().stream().allMatch(String::isEmpty)) {
             return HttpResponses.plainText(200, verbose ? lines + "ok\n" : "ok\n");
+        }
         log.atError() // spec OP-75
                 .addKeyValue("path", path)
                 .addKeyValue("reason", lines)

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything on the client port that is not gRPC (spec operations.md §7.2).
  *
- * <p>The JSON gateway and the handlers of extensions are selected ahead of the {@link Route}, by the path as the client wrote it.
- * Directives match a normalized path, which may name another key.
+ * <p>The JSON gateway and the handlers of extensions are selected ahead of the {@link Route}, by the path as the client
+ * wrote it. Directives match a normalized path, which may name another key.
  */
 public final class HttpEndpoints {
     private static final String FOREIGN_ORIGIN = "actd: the origin of this request is not in --cors\n";
@@ -98,8 +98,9 @@ public final class HttpEndpoints {
     /** Serves a request. Invalid requests get an error response; they never fail the stage. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         if (!access.allowsHost(request)) return completed(request, AccessRules.misdirected(request));
-        if (usesCommonNameOnGateway(request))
+        if (usesCommonNameOnGateway(request)) {
             return completed(request, HttpResponses.plainText(400, COMMON_NAME_IGNORED));
+        }
         if (request.method().equals(HttpMethods.OPTIONS)) {
             return completed(request, access.withCors(request, HttpResponse.create()));
         }
@@ -116,7 +117,9 @@ public final class HttpEndpoints {
     private boolean usesCommonNameOnGateway(HttpRequest request) {
         if (gateway == null
                 || !processor.settings().auth().clientCertAuth()
-                || !processor.info().authEnabled()) return false;
+                || !processor.info().authEnabled()) {
+            return false;
+        }
         var handler = handlerOf(request, RequestTarget.raw(request));
         return (handler != null
                         ? handler.authenticates()
@@ -136,8 +139,9 @@ public final class HttpEndpoints {
         boolean withLink =
                 request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
         // For an extension, the normalized path could name another key.
-        if (redirectLocation != null && handlerOf(request, redirectLocation) == null)
+        if (redirectLocation != null && handlerOf(request, redirectLocation) == null) {
             return completed(request, HttpResponses.redirect(redirectLocation, withLink));
+        }
         if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
         request.discardEntityBytes(processor.system());
         try {
@@ -148,7 +152,9 @@ public final class HttpEndpoints {
     }
 
     private @Nullable HttpHandler handlerOf(HttpRequest request, String target) {
-        for (var handler : handlers) if (handler.serves(request.method().value(), target)) return handler;
+        for (var handler : handlers) {
+            if (handler.serves(request.method().value(), target)) return handler;
+        }
         return null;
     }
 

@@ -19,8 +19,9 @@ record MetricsEndpoint(ApiMetrics metrics) {
     private static final ContentType PROMETHEUS =
             HttpResponses.type("text/plain; version=0.0.4; charset=utf-8; escaping=underscores");
 
-    private static final ContentType PROTOBUF = HttpResponses.type(
-            "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited; escaping=underscores");
+    private static final ContentType PROTOBUF = HttpResponses.type("application/vnd.google.protobuf;"
+            + " proto=io.prometheus.client.MetricFamily; encoding=delimited;"
+            + " escaping=underscores");
 
     HttpResponse get(HttpRequest request) {
         boolean protobuf = header(request, "Accept").contains("io.prometheus.client.MetricFamily");

@@ -71,8 +71,9 @@ public record BodyReader(RequestProcessor processor, int maxBytes, GrpcStatus to
 
         private void add(ByteString more) {
             length += more.length();
-            if (length > maxBytes + MAX_DISCARDED_BYTES)
+            if (length > maxBytes + MAX_DISCARDED_BYTES) {
                 throw new IllegalStateException("request body exceeds the discard limit");
+            }
             buffer.add(more);
             rejected = rejected || length > maxBytes || !buffer.tryReserve(0);
             if (rejected) buffer.clear();

@@ -110,8 +110,9 @@ public final class FrameSplitter extends FlowStage<ByteString, ByteString> {
             try {
                 var frame = nextFrame();
                 // A message that arrives in one piece needs no memory here, so other clients cannot make it fail.
-                if (!pending.tryReserve(maxMessages == 1 ? deliveredBytes : 0))
+                if (!pending.tryReserve(maxMessages == 1 ? deliveredBytes : 0)) {
                     throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+                }
                 if (frame != null) push(out, frame);
                 else if (!isClosed(in)) awaitMore();
                 else if (pending.bytes().isEmpty()) completeStage();

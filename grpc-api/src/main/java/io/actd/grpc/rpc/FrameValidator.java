@@ -10,8 +10,8 @@ import java.util.zip.GZIPInputStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Checks gRPC's frames before pekko-grpc reads them, because it limits neither their length nor their inflation. A frame is one flag
- * byte, four bytes of length, and the message.
+ * Checks gRPC's frames before pekko-grpc reads them, because it limits neither their length nor their inflation. A
+ * frame is one flag byte, four bytes of length, and the message.
  *
  * <p>Reading fails with {@link RpcException}, with the texts that Go clients know.
  */

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
 /**
- * Frames the responses that pekko-grpc cannot marshal, because they are encoded already or do not fit into memory. They need no more
- * than gRPC's prefix: in Protocol Buffers, two encodings in a row are the encoding of the merged messages.
+ * Frames the responses that pekko-grpc cannot marshal, because they are encoded already or do not fit into memory. They
+ * need no more than gRPC's prefix: in Protocol Buffers, two encodings in a row are the encoding of the merged messages.
  */
 enum GrpcFrames implements ResponseFormat {
     INSTANCE;

@@ -50,8 +50,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Finds the method of a gRPC request, enforces the limits on its messages, and passes them to the {@link io.actd.requests.RequestProcessor}. A single request message
- * is collected first; it nearly always arrives complete, and then needs no stream.
+ * Finds the method of a gRPC request, enforces the limits on its messages, and passes them to the
+ * {@link io.actd.requests.RequestProcessor}. A single request message is collected first; it nearly always arrives
+ * complete, and then needs no stream.
  */
 public final class GrpcHandler {
     private static final String REFLECTION = "grpc.reflection.v1alpha.ServerReflection";
@@ -106,8 +107,9 @@ public final class GrpcHandler {
 
         this.marshalling = new Marshalling(materializer);
         this.reflection = Suppliers.memoize(() -> ServerReflection.create(SERVICES, materializer.system()));
-        for (var service : SERVICES)
+        for (var service : SERVICES) {
             service.descriptor().getServices().forEach(each -> each.getMethods().forEach(processor::counters));
+        }
     }
 
     private MemoryBudgets.Share memory(HttpRequest request, MemoryBudgets.Budget budget) {
@@ -149,8 +151,9 @@ public final class GrpcHandler {
 
     private CompletionStage<HttpResponse> serve(RpcMethod<?> method, HttpRequest request) {
         var headers = GrpcHeaders.of(request);
-        if (method.descriptor().isServerStreaming())
+        if (method.descriptor().isServerStreaming()) {
             return CompletableFuture.completedFuture(stream(method, request, headers));
+        }
         var response = request.entity() instanceof HttpEntity.Strict strict
                         && headers.encoding().equals(GrpcHeaders.IDENTITY)
                 ? unary(method, FrameValidator.single(strict.data(), GrpcHeaders.IDENTITY, maxBytes), headers)
@@ -172,8 +175,9 @@ public final class GrpcHandler {
         var requests = frames(request, headers.encoding(), maxBytes, Long.MAX_VALUE)
                 .map(frame -> marshalling.unmarshal(frame, method.parser()));
         // Watch events and the pages of a range are encoded already. pekko-grpc marshals all other messages.
-        if (!method.equals(RpcMethods.WATCH) && !method.equals(RpcMethods.RANGE_STREAM))
+        if (!method.equals(RpcMethods.WATCH) && !method.equals(RpcMethods.RANGE_STREAM)) {
             return marshalling.marshalStream(processor.serve(method, requests, headers.caller()));
+        }
         var responses = processor.serveToWriter(method, requests, headers.caller());
         return GrpcResponses.streamed(
                 sink -> responses.apply(new ResponseWriter(sink, GrpcFrames.INSTANCE, materializer)));
@@ -203,8 +207,8 @@ public final class GrpcHandler {
     }
 
     /**
-     * Runs one of pekko-grpc's generated handlers, with validated frames and none of the client's headers. Failures are converted,
-     * because it logs foreign exception types as errors.
+     * Runs one of pekko-grpc's generated handlers, with validated frames and none of the client's headers. Failures are
+     * converted, because it logs foreign exception types as errors.
      */
     private CompletionStage<HttpResponse> generated(
             HttpRequest request,

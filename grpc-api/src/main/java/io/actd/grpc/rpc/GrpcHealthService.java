@@ -32,8 +32,8 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * {@code grpc.health.v1.Health}, for one caller: the whole server is SERVING while its client ports accept
- * connections (spec MD-5), and it has no fault for which clients should avoid it.
+ * {@code grpc.health.v1.Health}, for one caller: the whole server is SERVING while its client ports accept connections
+ * (spec MD-5), and it has no fault for which clients should avoid it.
  *
  * @param shutdown tells the watchers that the member is about to stop
  */

@@ -22,7 +22,10 @@ import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** The gRPC responses that pekko-grpc cannot marshal: errors before a handler runs, and messages that are encoded in parts. */
+/**
+ * The gRPC responses that pekko-grpc cannot marshal: errors before a handler runs, and messages that are encoded in
+ * parts.
+ */
 public final class GrpcResponses {
     /** {@code application/grpc}, without a suffix. */
     public static final ContentType GRPC =

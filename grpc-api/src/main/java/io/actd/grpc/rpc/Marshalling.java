@@ -38,8 +38,8 @@ import org.apache.pekko.util.ByteString;
 /**
  * Converts between gRPC's wire format and messages with pekko-grpc. Responses are never compressed (spec LM-2).
  *
- * <p>pekko-grpc's generated handlers do the same, but their serializers cannot be replaced by one with limits, and in Java they
- * run a stream for each unary call.
+ * <p>pekko-grpc's generated handlers do the same, but their serializers cannot be replaced by one with limits, and in
+ * Java they run a stream for each unary call.
  */
 final class Marshalling {
     private static final ProtobufSerializer<Message> RESPONSES = new GoogleProtobufSerializer<>(responseParser());
@@ -81,10 +81,12 @@ final class Marshalling {
         // What a generated handler throws for a request that it cannot serve.
         var cause = Throwables.getRootCause(failure);
         if (cause instanceof GrpcServiceException known) return known.status();
-        if (cause instanceof UnsupportedOperationException)
+        if (cause instanceof UnsupportedOperationException) {
             return Status.UNIMPLEMENTED.withDescription(cause.getMessage());
-        if (cause instanceof InvalidProtocolBufferException || cause instanceof NoSuchElementException)
+        }
+        if (cause instanceof InvalidProtocolBufferException || cause instanceof NoSuchElementException) {
             return Status.INTERNAL.withDescription("grpc: error unmarshalling request");
+        }
         var status = RpcException.of(failure).status();
         return Status.fromCodeValue(status.code()).withDescription(status.message());
     }
@@ -96,8 +98,9 @@ final class Marshalling {
      */
     <Q extends Message> Q unmarshal(ByteString frame, Parser<Q> parser) {
         // pekko-grpc passes a slice on, whose array can only be had as a copy.
-        if (frame.length() > MAX_COPIED_BYTES)
+        if (frame.length() > MAX_COPIED_BYTES) {
             return new RequestSerializer<>(parser).parse(frame.toArrayUnsafe(), FrameValidator.PREFIX_BYTES);
+        }
         // Unlike the Java API, the Scala API unmarshals a strict entity at once.
         var entity = (HttpEntity) HttpEntities.create(GrpcResponses.GRPC, frame);
         return org.apache.pekko.grpc.scaladsl.GrpcMarshalling.unmarshal(
@@ -123,8 +126,8 @@ final class Marshalling {
     /** Limits the number of nested messages, and allows deeper nesting than protobuf's default. */
     static final class RequestSerializer<Q extends Message> extends GoogleProtobufSerializer<Q> {
         /**
-         * A txn may nest as deep as its op limit allows, each level being two messages. One less than the limit for reading the log,
-         * where one more message is wrapped around it.
+         * A txn may nest as deep as its op limit allows, each level being two messages. One less than the limit for
+         * reading the log, where one more message is wrapped around it.
          */
         private static final int RECURSION_LIMIT = 999;
 
@@ -144,10 +147,11 @@ final class Marshalling {
         Q parse(byte[] bytes, int offset) {
             int length = bytes.length - offset;
             try {
-                if (NestedMessageCounter.mayExceed(length))
+                if (NestedMessageCounter.mayExceed(length)) {
                     NestedMessageCounter.check(
                             parser.parseFrom(new byte[0]).getDescriptorForType(),
                             CodedInputStream.newInstance(bytes, offset, length));
+                }
                 var in = CodedInputStream.newInstance(bytes, offset, length);
                 in.setRecursionLimit(RECURSION_LIMIT);
                 var message = parser.parseFrom(in);

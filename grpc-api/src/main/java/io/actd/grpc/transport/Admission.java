@@ -20,11 +20,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one request from its head to its handler. This is the only place where a request waits for its own memory. Each step is
- * skipped unless the request has to wait:
+ * Takes one request from its head to its handler. This is the only place where a request waits for its own memory. Each
+ * step is skipped unless the request has to wait:
  *
  * <ol>
- *   <li>The request waits until its client has memory for the whole call, which follows from the declared size of the body.
+ *   <li>The request waits until its client has memory for the whole call, which follows from the declared size of the
+ *       body.
  *   <li>Only then may the client send the rest of the body. So partly received requests never wait for each other.
  *   <li>The complete request waits for its turn on the event loop.
  * </ol>
@@ -154,7 +155,10 @@ final class Admission implements Requester {
         else await(Step.INCOMPLETE_AWAITING_MEMORY, queue.await(this, share, tryAdmit), collect);
     }
 
-    /** Reserves the memory of the call if that leaves {@code spareBytes} free. The head counts too, because a key can be in the path. */
+    /**
+     * Reserves the memory of the call if that leaves {@code spareBytes} free. The head counts too, because a key can be
+     * in the path.
+     */
     private boolean tryReserve(long bodyBytes, long spareBytes) {
         long bytes = head.sizeBytes() + Call.CALL_BYTES + bodyBytes;
         long operationBytes = route.operationBytes(bodyBytes);
@@ -190,9 +194,10 @@ final class Admission implements Requester {
     }
 
     private void startTimer() {
-        if (timer == null)
+        if (timer == null) {
             timer = connection.schedule(
                     () -> exchange.fail(new TimeoutException()), connection.port.settings.requestTimeout);
+        }
     }
 
     private void awaitTurn() {
@@ -209,8 +214,9 @@ final class Admission implements Requester {
     }
 
     /**
-     * Rejects a request that has waited for the event loop for half of its time, or that would wait too long for the log. A rejection shows that the load is more
-     * than a burst. Queuing then gains nothing, so the following requests of the connection may wait only briefly, as in CoDel.
+     * Rejects a request that has waited for the event loop for half of its time, or that would wait too long for the
+     * log. A rejection shows that the load is more than a burst. Queuing then gains nothing, so the following requests
+     * of the connection may wait only briefly, as in CoDel.
      */
     private boolean rejectIfLate() {
         if (timeoutNanos <= 0 || !isUnary() || route.priority().isPrivileged()) return false;

@@ -36,7 +36,9 @@ import org.slf4j.LoggerFactory;
 final class ClientConnection extends ChannelDuplexHandler {
     private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
 
-    /** Nothing is read while more than this waits for the socket. Flow control does not cover headers, pings and resets. */
+    /**
+     * Nothing is read while more than this waits for the socket. Flow control does not cover headers, pings and resets.
+     */
     private static final long MAX_UNSENT_BYTES = 256 << 10;
 
     /**
@@ -48,13 +50,21 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** Nothing is read while this many requests wait for their turn on the event loop. */
     private static final int MAX_AWAITING_TURN = 256;
 
-    /** Reading resumes if no request has got memory for this long, because that may depend on a frame which is still unread. */
+    /**
+     * Reading resumes if no request has got memory for this long, because that may depend on a frame which is still
+     * unread.
+     */
     private static final Duration MAX_STALL = Duration.ofSeconds(2);
 
-    /** How long a rejection marks a connection as overloaded. Further ones do not extend that, because the mark itself causes them. */
+    /**
+     * How long a rejection marks a connection as overloaded. Further ones do not extend that, because the mark itself
+     * causes them.
+     */
     private static final Duration OVERLOAD_DURATION = Duration.ofSeconds(3);
 
-    /** A Go client whose calls are refused connects again this often, because a load balancer may have another member. */
+    /**
+     * A Go client whose calls are refused connects again this often, because a load balancer may have another member.
+     */
     private static final Duration MAX_REFUSED_AGE = Duration.ofSeconds(10);
 
     private static final int MAX_CACHED_TOKEN_CHARS = 2048;
@@ -79,7 +89,10 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** The bytes that Netty's decoders buffer for an incomplete header block or frame. */
     private final MemoryBudgets.Reservation undecoded;
 
-    /** A decoder may buffer this much without being counted, so that an ordinary HTTP/2 frame never closes the connection. */
+    /**
+     * A decoder may buffer this much without being counted, so that an ordinary HTTP/2 frame never closes the
+     * connection.
+     */
     int uncountedBytes = 32 << 10;
 
     /** The memory of the admitted requests whose bodies are still arriving. */
@@ -143,8 +156,9 @@ final class ClientConnection extends ChannelDuplexHandler {
         var who = port.classifier.client(template, token);
         var found = new Sender(token, privileged, who, addressMemory.forClient(who, privileged));
         // An unknown token may be of any length, and may become valid.
-        if (token == null || (who.kind() == Client.Kind.USER && token.length() <= MAX_CACHED_TOKEN_CHARS))
+        if (token == null || (who.kind() == Client.Kind.USER && token.length() <= MAX_CACHED_TOKEN_CHARS)) {
             sender = found;
+        }
         return found;
     }
 
@@ -163,8 +177,8 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     /**
-     * Changes the number of complete requests that wait for memory, and stops reading if further ones could soon not be queued.
-     * Unsent responses need the client's WINDOW_UPDATE frames, so a connection that has any reads on.
+     * Changes the number of complete requests that wait for memory, and stops reading if further ones could soon not be
+     * queued. Unsent responses need the client's WINDOW_UPDATE frames, so a connection that has any reads on.
      */
     void addAwaitingMemory(int change, Sender of) {
         awaitingMemory += change;
@@ -225,8 +239,9 @@ final class ClientConnection extends ChannelDuplexHandler {
         decoded = false;
         context.fireChannelRead(message);
         if (!decoded) undecodedBytes += bytes;
-        if (undecodedBytes > uncountedBytes && channel.isOpen() && !undecoded.tryResize(undecodedBytes))
+        if (undecodedBytes > uncountedBytes && channel.isOpen() && !undecoded.tryResize(undecodedBytes)) {
             abort(Limit.MEMORY);
+        }
         if (framesInTurn < FRAMES_PER_TURN) updateReading();
         else channel.config().setAutoRead(false); // until the turn is complete
     }
@@ -262,7 +277,9 @@ final class ClientConnection extends ChannelDuplexHandler {
         else context.fireUserEventTriggered(event);
     }
 
-    /** Acquires memory for an optimization, which gets at most a quarter of the limit for all connections. Thread-safe. */
+    /**
+     * Acquires memory for an optimization, which gets at most a quarter of the limit for all connections. Thread-safe.
+     */
     boolean tryAcquireSpare(MemoryBudgets.Share share, int bytes) {
         var all = port.memory.total(MemoryBudgets.Budget.CONNECTIONS);
         return all.usedBytes() + bytes <= all.limitBytes() / 4 && share.tryAcquire(bytes);
@@ -358,8 +375,9 @@ final class ClientConnection extends ChannelDuplexHandler {
 
     /** Closes the connection. Failures that a client can cause are not logged. */
     void fail(Throwable cause) {
-        if (!(cause instanceof IOException || cause instanceof DecoderException))
+        if (!(cause instanceof IOException || cause instanceof DecoderException)) {
             log.atWarn().addKeyValue("remote-addr", client).setCause(cause).log("closing a client connection");
+        }
         abort();
     }
 }

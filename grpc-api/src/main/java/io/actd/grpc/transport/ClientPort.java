@@ -151,7 +151,7 @@ public final class ClientPort {
         this.handshakes = new FairPool(THREADS, system.dispatchers().lookup(TLS_DISPATCHER), Clock.system());
         this.connectionLimit = new ConnectionLimit(
                 settings.maxConnections, config.connections().maxPerAddress());
-        for (var loop : loops)
+        for (var loop : loops) {
             queues.put(
                     loop,
                     new LoopQueues(
@@ -159,6 +159,7 @@ public final class ClientPort {
                             memory.total(MemoryBudgets.Budget.REQUESTS),
                             this::isMemoryScarce,
                             system.settings().config()));
+        }
         this.memory = memory;
         this.limits = limits;
         this.materializer = SystemMaterializer.get(system).materializer();
@@ -206,7 +207,9 @@ public final class ClientPort {
     private static void deleteIfStale(UnixDomainSocketAddress address) throws IOException {
         var path = address.getPath();
         if (!Files.exists(path)
-                || !Files.readAttributes(path, BasicFileAttributes.class).isOther()) return;
+                || !Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
+            return;
+        }
         try {
             SocketChannel.open(address).close();
         } catch (ConnectException stale) {
@@ -260,8 +263,8 @@ public final class ClientPort {
     }
 
     /**
-     * Stops accepting, and tells the clients to send no further requests. The port closes when the open requests have finished.
-     * Idempotent.
+     * Stops accepting, and tells the clients to send no further requests. The port closes when the open requests have
+     * finished. Idempotent.
      *
      * @return completes when that notice precedes all responses that are written later
      */

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the connections of a port, in total and for each IP address. When the port is full, the address with the most connections loses its newest one, so that no client can
- * keep the others out. Thread-safe.
+ * Limits the connections of a port, in total and for each IP address. When the port is full, the address with the most
+ * connections loses its newest one, so that no client can keep the others out. Thread-safe.
  */
 final class ConnectionLimit {
     private final int maxConnections;
@@ -37,7 +37,9 @@ final class ConnectionLimit {
         this.maxConnections = maxConnections;
     }
 
-    /** Counts a connection until it closes. Returns the one to close, which may be the new one; null if there is room. */
+    /**
+     * Counts a connection until it closes. Returns the one to close, which may be the new one; null if there is room.
+     */
     synchronized @Nullable Channel add(Client address, Channel channel) {
         var own = byAddress.get(address);
         if (own != null && own.size() >= maxPerAddress && address.id() instanceof InetAddress) return channel;
@@ -57,9 +59,11 @@ final class ConnectionLimit {
         open += channels.size() - before;
         var peers = byCount.get(before);
         if (peers != null && peers.remove(address) && peers.isEmpty()) byCount.remove(before);
-        if (channels.isEmpty()) byAddress.remove(address);
-        else
+        if (channels.isEmpty()) {
+            byAddress.remove(address);
+        } else {
             byCount.computeIfAbsent(channels.size(), absent -> new LinkedHashSet<>())
                     .add(address);
+        }
     }
 }

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
 
 /**
- * One request and its response, in any protocol. It passes the request to the handler once the {@link Admission} has found memory for
- * it, and the handler's response to the {@link ResponseSender}. A subclass writes the frames of its protocol. Confined to the event loop.
+ * One request and its response, in any protocol. It passes the request to the handler once the {@link Admission} has
+ * found memory for it, and the handler's response to the {@link ResponseSender}. A subclass writes the frames of its
+ * protocol. Confined to the event loop.
  */
 abstract class Exchange {
     /** Longer header values are truncated: they can only be echoes of the request. */
@@ -285,8 +286,9 @@ abstract class Exchange {
     }
 
     /**
-     * Lists the header fields of a response, with the capitalization of HTTP/1. Like etcd, and unlike pekko-grpc, it gives a gRPC
-     * response the type {@code application/grpc} without a suffix, and no {@code grpc-encoding} (spec MD-4).
+     * Lists the header fields of a response, with the capitalization of HTTP/1. Like etcd, and unlike pekko-grpc, it
+     * gives a gRPC response the type {@code application/grpc} without a suffix, and no {@code grpc-encoding} (spec
+     * MD-4).
      */
     static void forEachHeader(HttpResponse response, BiConsumer<String, String> field) {
         var entity = response.entity();
@@ -294,8 +296,9 @@ abstract class Exchange {
             field.accept("Content-Type", "application/grpc");
         } else {
             field.accept("Date", DateFormatter.format(new Date()));
-            if (!entity.getContentType().equals(ContentTypes.NO_CONTENT_TYPE))
+            if (!entity.getContentType().equals(ContentTypes.NO_CONTENT_TYPE)) {
                 field.accept("Content-Type", entity.getContentType().toString());
+            }
             entity.getContentLengthOption().ifPresent(length -> field.accept("Content-Length", Long.toString(length)));
         }
         for (HttpHeader header : response.getHeaders()) {

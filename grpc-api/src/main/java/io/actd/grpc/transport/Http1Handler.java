@@ -37,7 +37,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
 
-/** Turns the requests of an HTTP/1 connection into exchanges, one at a time. It keeps reading to notice that the client has left. */
+/**
+ * Turns the requests of an HTTP/1 connection into exchanges, one at a time. It keeps reading to notice that the client
+ * has left.
+ */
 final class Http1Handler extends ChannelInboundHandlerAdapter {
     /** Reading pauses while the handler has this many bytes of a request to read. */
     static final int MAX_UNREAD_BYTES = 64 << 10;
@@ -50,7 +53,10 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
     private static final int FIELD_BYTES = 128;
 
-    /** How long a client that has closed its side of the connection may still get its response. It may as well have left. */
+    /**
+     * How long a client that has closed its side of the connection may still get its response. It may as well have
+     * left.
+     */
     private static final Duration HALF_CLOSED_TIMEOUT = Duration.ofSeconds(5);
 
     private final ClientConnection connection;
@@ -248,8 +254,9 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         @Override
         org.apache.pekko.http.javadsl.model.HttpRequest template() {
             var template = connection.template();
-            if (WebSocketHandler.isUpgrade(request))
+            if (WebSocketHandler.isUpgrade(request)) {
                 template = template.addAttribute(Exchanges.UPGRADE, WebSocketHandler.upgrade(request));
+            }
             return template;
         }
 

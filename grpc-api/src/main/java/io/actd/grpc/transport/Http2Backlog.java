@@ -5,9 +5,9 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.time.Duration;
 
 /**
- * Measures how long requests wait in the TCP connection while a client sends faster than the member reads. As long as there are unread
- * bytes, the member sends pings that contain the time. Their acknowledgements wait in line with the requests, so the last one that was
- * read tells when the following requests were sent. Confined to the event loop.
+ * Measures how long requests wait in the TCP connection while a client sends faster than the member reads. As long as
+ * there are unread bytes, the member sends pings that contain the time. Their acknowledgements wait in line with the
+ * requests, so the last one that was read tells when the following requests were sent. Confined to the event loop.
  */
 final class Http2Backlog {
     private static final long MIN_TICK_NANOS = Duration.ofMillis(50).toNanos();
@@ -27,7 +27,9 @@ final class Http2Backlog {
         this.client = client;
     }
 
-    /** Estimates how long the bytes that are being read have waited. A backlog of less than two ticks is not noticed. */
+    /**
+     * Estimates how long the bytes that are being read have waited. A backlog of less than two ticks is not noticed.
+     */
     long waitedNanos() {
         return present ? Math.max(0, System.nanoTime() - sinceNanos - 2 * tickNanos()) : 0;
     }

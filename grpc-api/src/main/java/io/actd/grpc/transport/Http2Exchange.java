@@ -132,8 +132,9 @@ final class Http2Exchange extends Exchange {
 
     @Override
     ChannelFuture writeHeaders(HttpResponse response, boolean last) {
-        if (!last && GrpcResponses.isGrpc(response) && !Iterables.any(response.getHeaders(), Exchange::isSent))
+        if (!last && GrpcResponses.isGrpc(response) && !Iterables.any(response.getHeaders(), Exchange::isSent)) {
             return handler.encoder().writeHeaders(context, stream.id(), GRPC_HEADERS, 0, false, context.newPromise());
+        }
         var headers = new DefaultHttp2Headers(false)
                 .status(Integer.toString(response.status().intValue()));
         forEachHeader(response, (name, value) -> headers.add(name.toLowerCase(Locale.ROOT), value));
@@ -148,11 +149,13 @@ final class Http2Exchange extends Exchange {
 
     @Override
     ChannelFuture writeEnd(List<Tuple2<String, String>> trailers) {
-        if (trailers.isEmpty())
+        if (trailers.isEmpty()) {
             return handler.encoder()
                     .writeData(context, stream.id(), Unpooled.EMPTY_BUFFER, 0, true, context.newPromise());
-        if (trailers.size() == 1 && trailers.getFirst().equals(STATUS_OK))
+        }
+        if (trailers.size() == 1 && trailers.getFirst().equals(STATUS_OK)) {
             return handler.encoder().writeHeaders(context, stream.id(), GRPC_OK, 0, true, context.newPromise());
+        }
         var headers = new DefaultHttp2Headers(false, 2);
         for (var trailer : trailers) headers.add(trailer._1(), truncated(trailer._2()));
         return handler.encoder().writeHeaders(context, stream.id(), headers, 0, true, context.newPromise());

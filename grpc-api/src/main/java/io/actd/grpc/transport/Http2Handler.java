@@ -41,8 +41,8 @@ import org.apache.pekko.http.scaladsl.model.HttpProtocols;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the streams of an HTTP/2 connection into {@link Http2Exchange}s. Netty parses the frames and implements flow control. This class
- * adds three things:
+ * Turns the streams of an HTTP/2 connection into {@link Http2Exchange}s. Netty parses the frames and implements flow
+ * control. This class adds three things:
  *
  * <ul>
  *   <li>A request that cannot be served fails alone, and leaves the other streams of the connection open.
@@ -54,7 +54,9 @@ final class Http2Handler extends Http2ConnectionHandler {
     private static final HttpProtocol HTTP_2 =
             (HttpProtocol) HttpProtocols.getForKey("HTTP/2.0").get();
 
-    /** The initial window while many requests wait for memory. It suffices for their lengths, and for small requests. */
+    /**
+     * The initial window while many requests wait for memory. It suffices for their lengths, and for small requests.
+     */
     private static final int NARROW_WINDOW_BYTES = 1 << 10;
 
     private static final int MANY_WAITING_BODIES = 32;
@@ -81,7 +83,10 @@ final class Http2Handler extends Http2ConnectionHandler {
     private final PortSettings settings;
     private final Http2Connection.PropertyKey key = connection().newKey();
 
-    /** Incomplete requests of the current read. They are dispatched after it, because a complete request needs no stream. */
+    /**
+     * Incomplete requests of the current read. They are dispatched after it, because a complete request needs no
+     * stream.
+     */
     private final Queue<Http2Exchange> incomplete = new ArrayDeque<>();
 
     /** The requests on which the handler works, including those that their client has reset. */
@@ -154,8 +159,8 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
 
     /**
-     * Defers errors until the stream exists. Otherwise the DATA frame that follows the headers would belong to an unknown stream,
-     * which closes the connection.
+     * Defers errors until the stream exists. Otherwise the DATA frame that follows the headers would belong to an
+     * unknown stream, which closes the connection.
      */
     private static final class HeadersDecoder extends DefaultHttp2HeadersDecoder {
         HeadersDecoder() {
@@ -208,8 +213,9 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-        if (event == ClientPort.Event.SHUTDOWN && shutdown == null)
+        if (event == ClientPort.Event.SHUTDOWN && shutdown == null) {
             shutdown = Http2Shutdown.start(this, context, client);
+        }
     }
 
     @Override
@@ -315,9 +321,11 @@ final class Http2Handler extends Http2ConnectionHandler {
         public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean last)
                 throws Http2Exception {
             client.onDecoded();
-            if (!data.isReadable() && !last) onIdleFrame();
-            else if (connection().stream(id).getProperty(key) instanceof Http2Exchange exchange)
+            if (!data.isReadable() && !last) {
+                onIdleFrame();
+            } else if (connection().stream(id).getProperty(key) instanceof Http2Exchange exchange) {
                 exchange.receive(data, last);
+            }
             return padding;
         }
 

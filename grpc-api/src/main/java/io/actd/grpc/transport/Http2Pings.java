@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** Acknowledges the pings of an HTTP/2 client, and pings a client that is silent while it has open streams. */
 final class Http2Pings {
     /**
-     * How long the acknowledgement of a ping may wait for a response with which it can share a system call. gRPC's clients estimate the
-     * bandwidth with a ping after every response.
+     * How long the acknowledgement of a ping may wait for a response with which it can share a system call. gRPC's
+     * clients estimate the bandwidth with a ping after every response.
      */
     private static final Duration ACK_DELAY = Duration.ofMillis(20);
 

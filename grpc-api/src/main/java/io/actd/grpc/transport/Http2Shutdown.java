@@ -9,9 +9,10 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
 
 /**
- * Closes an HTTP/2 connection without failing a request (RFC 9113 §6.8). A first GOAWAY tells the client to open no more
- * streams, but rejects none. The acknowledgement of a PING shows that all streams that were on their way have arrived. A second
- * GOAWAY then names the last one, and the connection closes when they have all ended. Confined to the event loop.
+ * Closes an HTTP/2 connection without failing a request (RFC 9113 §6.8). A first GOAWAY tells the client to open no
+ * more streams, but rejects none. The acknowledgement of a PING shows that all streams that were on their way have
+ * arrived. A second GOAWAY then names the last one, and the connection closes when they have all ended. Confined to the
+ * event loop.
  */
 final class Http2Shutdown extends Http2ConnectionAdapter {
     /** Differs from the payload of a keep-alive ping. */

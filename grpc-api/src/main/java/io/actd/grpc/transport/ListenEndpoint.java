@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address an {@link java.net.InetSocketAddress} or a {@link java.net.UnixDomainSocketAddress}
  * @param plaintext whether connections without TLS are served
- * @param tls the context for a new TLS connection, which should offer {@link StatusGate#alpn}; null if TLS is not served
+ * @param tls the context for a new TLS connection, which should offer {@link StatusGate#alpn}; null if TLS is not
+ *     served
  * @param gate restricts the port while the member has no quorum or is degraded
  */
 public record ListenEndpoint(

@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * The requests that wait on one event loop: for memory, and for their turn. The loop starts a bounded number of requests before it polls
- * its sockets again, so that a new request of another client waits for these, and not for all busy connections. Confined to the loop.
+ * The requests that wait on one event loop: for memory, and for their turn. The loop starts a bounded number of
+ * requests before it polls its sockets again, so that a new request of another client waits for these, and not for all
+ * busy connections. Confined to the loop.
  */
 final class LoopQueues {
     static final int REQUESTS_PER_ITERATION = 64;
@@ -31,7 +32,9 @@ final class LoopQueues {
 
     /** The requests that wait for memory before their clients may send the rest of their bodies. */
     final MemoryQueue incomplete;
-    /** The complete requests that wait for memory. They have their own queue, so that no stalled upload holds them up. */
+    /**
+     * The complete requests that wait for memory. They have their own queue, so that no stalled upload holds them up.
+     */
     final MemoryQueue complete;
 
     private final EventExecutor loop;

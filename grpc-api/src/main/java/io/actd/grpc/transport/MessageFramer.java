@@ -7,8 +7,8 @@ import io.netty.channel.ChannelOutboundInvoker;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Sends a message that arrives in parts as one HTTP/1.1 chunk or one WebSocket frame, because some clients parse each of those on its
- * own. Netty's encoders would need the whole message in memory. Confined to the event loop.
+ * Sends a message that arrives in parts as one HTTP/1.1 chunk or one WebSocket frame, because some clients parse each
+ * of those on its own. Netty's encoders would need the whole message in memory. Confined to the event loop.
  */
 final class MessageFramer {
     private static final byte[] CRLF = {'\r', '\n'};
@@ -39,8 +39,8 @@ final class MessageFramer {
     }
 
     /**
-     * Writes a part that is not empty. If it does not continue the open message, the connection is closed: the stream has failed
-     * within that message, and the client could not tell where the next one begins.
+     * Writes a part that is not empty. If it does not continue the open message, the connection is closed: the stream
+     * has failed within that message, and the client could not tell where the next one begins.
      *
      * @param remainingBytes how many more bytes the message has
      */

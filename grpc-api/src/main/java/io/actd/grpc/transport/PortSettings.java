@@ -11,13 +11,20 @@ final class PortSettings {
     /** For a large heap, the connection limit is raised to one connection per this many bytes. */
     private static final long MAX_HEAP_BYTES_PER_CONNECTION = 512 << 10;
 
-    /** For a small heap, the connection limit is lowered, because the buffers of an ordinary connection are not counted. */
+    /**
+     * For a small heap, the connection limit is lowered, because the buffers of an ordinary connection are not counted.
+     */
     private static final long MIN_HEAP_BYTES_PER_CONNECTION = 40 << 10;
 
-    /** The memory for connections holds the initial windows of this many streams, if they are not smaller than a frame. */
+    /**
+     * The memory for connections holds the initial windows of this many streams, if they are not smaller than a frame.
+     */
     private static final int WINDOWS_PER_BUDGET = 768;
 
-    /** Flow control does not cover headers, so a client may open only as many streams as the memory for connections can queue. */
+    /**
+     * Flow control does not cover headers, so a client may open only as many streams as the memory for connections can
+     * queue.
+     */
     private static final int BYTES_PER_STREAM = 2 << 10;
 
     private static final int MIN_STREAMS = 1024;

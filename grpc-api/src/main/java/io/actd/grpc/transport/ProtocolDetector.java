@@ -40,9 +40,11 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         var endpoint = connection.port.endpoint;
         var tls = endpoint.tls();
-        if (secure == null && tls != null && (!endpoint.plaintext() || in.getByte(in.readerIndex()) == TLS_HANDSHAKE))
+        if (secure == null && tls != null && (!endpoint.plaintext() || in.getByte(in.readerIndex()) == TLS_HANDSHAKE)) {
             startTls(context, tls.get());
-        else if (in.readableBytes() >= HTTP2.length()) detectHttp(context, in);
+        } else if (in.readableBytes() >= HTTP2.length()) {
+            detectHttp(context, in);
+        }
     }
 
     private void detectHttp(ChannelHandlerContext context, ByteBuf in) {

@@ -21,7 +21,10 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a request that the handler has not read yet. They count as memory of the connection, unless the request is admitted. */
+/**
+ * The bytes of a request that the handler has not read yet. They count as memory of the connection, unless the request
+ * is admitted.
+ */
 final class RequestBody {
     /** The array for a whole body is allocated once this fraction has arrived, so that a mere length costs nothing. */
     private static final int GROWTH = 16;
@@ -86,10 +89,11 @@ final class RequestBody {
     private void collect(ByteBuf bytes) {
         int length = Math.min(bytes.readableBytes(), wholeBytes - collectedBytes);
         int needed = collectedBytes + length;
-        if (needed > collected.length)
+        if (needed > collected.length) {
             collected = Arrays.copyOf(
                     collected,
                     needed > wholeBytes / GROWTH ? wholeBytes : Math.min(needed * GROWTH, wholeBytes / GROWTH));
+        }
         bytes.readBytes(collected, collectedBytes, length);
         collectedBytes = needed;
     }

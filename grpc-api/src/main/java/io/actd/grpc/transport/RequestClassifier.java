@@ -70,8 +70,10 @@ public final class RequestClassifier {
         }
         methods.byJsonPath()
                 .forEach((path, method) -> routes.put(path, route(method, maxBytes / 3 * 4, null))); // base64
-        for (var path : List.of("/health", "/livez", "/readyz", "/metrics", "/version", "/grpc.health.v1.Health/Check"))
+        for (var path :
+                List.of("/health", "/livez", "/readyz", "/metrics", "/version", "/grpc.health.v1.Health/Check")) {
             routes.put(path, new Route(Priority.STATUS, 0));
+        }
     }
 
     private static Route route(RpcMethod<?> method, long maxBodyBytes, @Nullable Uri grpcUri) {

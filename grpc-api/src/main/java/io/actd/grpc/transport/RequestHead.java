@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Map;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** The method, target and header fields of a request, and their conversion to pekko-http's model. Errors have grpc-go's texts. */
+/**
+ * The method, target and header fields of a request, and their conversion to pekko-http's model. Errors have grpc-go's
+ * texts.
+ */
 final class RequestHead {
     /** Names, values and 32 bytes for each field (RFC 9113 §6.5.2). */
     static final int MAX_BYTES = 1 << 21;
@@ -73,9 +76,11 @@ final class RequestHead {
             sizeBytes += field.getKey().length() + field.getValue().length() + FIELD_BYTES;
             if (field.getKey().charAt(0) == ':' || headers.size() > MAX_FIELDS) continue;
             var name = field.getKey().toString();
-            if (!name.equalsIgnoreCase("content-type"))
+            if (!name.equalsIgnoreCase("content-type")) {
                 headers.add(RawHeader.create(name, field.getValue().toString()));
-            else if (contentType.isEmpty()) contentType = field.getValue().toString();
+            } else if (contentType.isEmpty()) {
+                contentType = field.getValue().toString();
+            }
         }
     }
 
@@ -131,8 +136,9 @@ final class RequestHead {
             throws RejectedException {
         if (headers.size() > MAX_FIELDS) throw tooLarge();
         try {
-            if (isGrpc() && template.protocol().value().equals("HTTP/2.0"))
+            if (isGrpc() && template.protocol().value().equals("HTTP/2.0")) {
                 return grpcRequest(template, origin, route, body);
+            }
             var known = HttpMethods.lookup(method)
                     .orElseThrow(() ->
                             new RejectedException(501, GrpcStatus.unimplemented("unknown HTTP method " + method)));
@@ -175,8 +181,9 @@ final class RequestHead {
             attributes = with(attributes, Exchanges.METHOD, route.method());
         } else {
             int slash = target.lastIndexOf('/');
-            if (slash <= 1 || slash == target.length() - 1 || target.charAt(0) != '/')
+            if (slash <= 1 || slash == target.length() - 1 || target.charAt(0) != '/') {
                 throw new RejectedException(200, GrpcStatus.unimplemented("malformed method name: \"" + target + "\""));
+            }
             uri = grpcUri(target);
         }
         return new org.apache.pekko.http.scaladsl.model.HttpRequest(

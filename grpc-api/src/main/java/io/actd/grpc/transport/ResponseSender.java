@@ -37,8 +37,9 @@ import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Sends the response of one {@link Exchange}, and accounts for the bytes that its client has not read yet. A body is either strict, and
- * written at once, or a {@link StreamedBody}. That runs only a little ahead of the socket, so a client that does not read slows it down.
+ * Sends the response of one {@link Exchange}, and accounts for the bytes that its client has not read yet. A body is
+ * either strict, and written at once, or a {@link StreamedBody}. That runs only a little ahead of the socket, so a
+ * client that does not read slows it down.
  *
  * <p>Confined to the event loop, except for the methods that a streamed body calls.
  */
@@ -134,8 +135,9 @@ final class ResponseSender implements ResponseSink {
     }
 
     private CompletableFuture<Void> writeChunk(ChunkStreamPart chunk) {
-        if (chunk instanceof HttpEntity.LastChunk last)
+        if (chunk instanceof HttpEntity.LastChunk last) {
             connection.execute(() -> setTrailers(Trailer.apply(last.trailer())));
+        }
         // Copies now, so that the bytes do not wait on the heap and survive collections.
         return chunk.data().isEmpty() ? CONTINUE : writeBuffer(toBuffer(chunk.data()), 0);
     }
@@ -162,8 +164,9 @@ final class ResponseSender implements ResponseSink {
     private CompletableFuture<Void> writeBuffer(ByteBuf buffer, long remainingBytes) {
         int length = buffer.readableBytes();
         var memory = exchange.memory();
-        if (writeAheadBytes.get() + length > MAX_WRITE_AHEAD_BYTES || !connection.tryAcquireSpare(memory, length))
+        if (writeAheadBytes.get() + length > MAX_WRITE_AHEAD_BYTES || !connection.tryAcquireSpare(memory, length)) {
             return writeOnLoop(buffer, remainingBytes, written -> countIfStalled(written, length));
+        }
         writeAheadBytes.addAndGet(length);
         writeOnLoop(buffer, remainingBytes, written -> {}).thenRun(() -> {
             writeAheadBytes.addAndGet(-length);
@@ -248,7 +251,10 @@ final class ResponseSender implements ResponseSink {
         written.addListener(done -> timer.cancel(false));
     }
 
-    /** Counts the bytes until they are written. Without memory for them, the exchange fails unless the socket takes them now. */
+    /**
+     * Counts the bytes until they are written. Without memory for them, the exchange fails unless the socket takes them
+     * now.
+     */
     private void count(ChannelFuture written, int bytes) {
         if (exchange.isClosed() || written.isDone()) return;
         if (!exchange.memory().tryAcquire(bytes)) {
@@ -278,8 +284,9 @@ final class ResponseSender implements ResponseSink {
     void discard(HttpResponse response) {
         response.getAttribute(Exchanges.RELEASE).ifPresent(Runnable::run);
         var materializer = connection.port.materializer;
-        if (!response.entity().isStrict() && !materializer.isShutdown())
+        if (!response.entity().isStrict() && !materializer.isShutdown()) {
             response.entity().getDataBytes().runWith(Sink.cancelled(), materializer);
+        }
     }
 
     /** Frees all memory, and stops a streamed body. */

@@ -15,13 +15,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Restricts the client ports of a member that has started without a quorum. An operator can then ask it for the status of the cluster,
- * while every other client sees a closed connection and tries another member (ADR 21). Thread-safe.
+ * Restricts the client ports of a member that has started without a quorum. An operator can then ask it for the status
+ * of the cluster, while every other client sees a closed connection and tries another member (ADR 21). Thread-safe.
  *
  * <ul>
- *   <li>A request is served only if its operation is {@link ServedBy#ALL_WITHOUT_QUORUM}, or if an {@link HttpHandler} asks for it.
- *   <li>A gRPC client considers a server usable as soon as it has the server's SETTINGS frame, before its first request. So an HTTP/2
- *       connection is closed before that frame.
+ *   <li>A request is served only if its operation is {@link ServedBy#ALL_WITHOUT_QUORUM}, or if an {@link HttpHandler}
+ *       asks for it.
+ *   <li>A gRPC client considers a server usable as soon as it has the server's SETTINGS frame, before its first
+ *       request. So an HTTP/2 connection is closed before that frame.
  *   <li>The console and {@code actdctl} use HTTP/1.1, which TLS prefers meanwhile.
  * </ul>
  *

@@ -152,7 +152,9 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
             connection.onDecoded();
             super.channelRead(context, message);
             if (context.channel().isOpen()
-                    && !buffered.tryResize(internalBuffer().capacity())) connection.abort(Limit.MEMORY);
+                    && !buffered.tryResize(internalBuffer().capacity())) {
+                connection.abort(Limit.MEMORY);
+            }
         }
     }
 

@@ -37,9 +37,7 @@ public final class Certificates implements AutoCloseable {
         this.ca = new TestCa(dir, "ca.crt");
     }
 
-    /**
-     * @param clientCertRequired whether clients must present a certificate
-     */
+    /** @param clientCertRequired whether clients must present a certificate */
     public Supplier<SslContext> server(boolean clientCertRequired) throws Exception {
         var keyPair = TestCa.keys("EC", 256);
         ca.issue("server", "server", Duration.ofDays(1), keyPair, true, "127.0.0.1");
@@ -52,9 +50,7 @@ public final class Certificates implements AutoCloseable {
         return () -> context;
     }
 
-    /**
-     * @param commonName of the client certificate; empty for no certificate
-     */
+    /** @param commonName of the client certificate; empty for no certificate */
     public SSLContext client(String commonName) throws Exception {
         var store = KeyStore.getInstance("PKCS12");
         store.load(null, NO_PASSWORD);
@@ -80,9 +76,7 @@ public final class Certificates implements AutoCloseable {
         }
     }
 
-    /**
-     * @param commonName of the client certificate; empty for no certificate
-     */
+    /** @param commonName of the client certificate; empty for no certificate */
     ManagedChannel channel(int port, String commonName) throws Exception {
         var known = channels.get(commonName);
         if (known != null) return known;

@@ -82,16 +82,27 @@ final class GrpcReplayer implements AutoCloseable {
             if (text(step, "note").startsWith("[Q]")) {
                 // An etcd bug that actd does not reproduce. If it affects keys, the stores differ from here on.
                 if (step.has("quiet")) return;
-            } else if (step.has("open")) open.put(text(step, "open"), begin(step));
-            else if (step.has("rpc")) call(where, step);
-            else if (step.has("send")) open.get(text(step, "send")).send(request(step));
-            else if (step.has("expect")) expect(where, step);
-            else if (step.has("quiet")) assertNull(open.get(text(step, "quiet")).pollUnexpected(), where);
-            else if (step.has("cancel")) open.remove(text(step, "cancel")).cancel();
-            else if (step.has("wait_ms")) waitFor(step.get("wait_ms").asLong());
-            else if (step.has("restart")) restart();
-            else if (step.has("sign")) sign(step.get("sign"));
-            else fail("no such step: " + where);
+            } else if (step.has("open")) {
+                open.put(text(step, "open"), begin(step));
+            } else if (step.has("rpc")) {
+                call(where, step);
+            } else if (step.has("send")) {
+                open.get(text(step, "send")).send(request(step));
+            } else if (step.has("expect")) {
+                expect(where, step);
+            } else if (step.has("quiet")) {
+                assertNull(open.get(text(step, "quiet")).pollUnexpected(), where);
+            } else if (step.has("cancel")) {
+                open.remove(text(step, "cancel")).cancel();
+            } else if (step.has("wait_ms")) {
+                waitFor(step.get("wait_ms").asLong());
+            } else if (step.has("restart")) {
+                restart();
+            } else if (step.has("sign")) {
+                sign(step.get("sign"));
+            } else {
+                fail("no such step: " + where);
+            }
         }
     }
 

@@ -64,9 +64,7 @@ final class Http2Call {
         var fields = new String[][] {
             {":method", "GET"}, {":scheme", "http"}, {":path", path}, {":authority", "127.0.0.1:" + port}
         };
-        for (var field : fields) {
-            encoder.encodeHeader(block, field[0], field[1], false);
-        }
+        for (var field : fields) encoder.encodeHeader(block, field[0], field[1], false);
         return block.toByteArray();
     }
 

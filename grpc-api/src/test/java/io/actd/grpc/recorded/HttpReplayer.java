@@ -84,13 +84,14 @@ final class HttpReplayer implements AutoCloseable {
     }
 
     /**
-     * In etcd an added voter counts as soon as it is added, in actd as soon as its disk is known (ADR 8). The test never starts
-     * the added voter, so it makes a disk up.
+     * In etcd an added voter counts as soon as it is added, in actd as soon as its disk is known (ADR 8). The test
+     * never starts the added voter, so it makes a disk up.
      */
     private void bindDisksOfNewVoters() {
         for (var member : server.member().state().members().all()) {
-            if (member.getName().isEmpty() && !member.getIsLearner())
+            if (member.getName().isEmpty() && !member.getIsLearner()) {
                 server.member().changeMembers(new MemberChange.Bind(member.getID(), 1), outcome -> {});
+            }
         }
     }
 
@@ -118,8 +119,9 @@ final class HttpReplayer implements AutoCloseable {
         if (member.state().members().all().stream()
                         .filter(each -> !each.getIsLearner())
                         .count()
-                > 1)
+                > 1) {
             TestServer.await("the leader steps down", () -> !member.status().hasLeader());
+        }
     }
 
     private HttpCall call(JsonNode step) throws Exception {

@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Placeholders {@code "{{word}}"} for values that differ in each run. A placeholder keeps the first value it matched. */
+/**
+ * Placeholders {@code "{{word}}"} for values that differ in each run. A placeholder keeps the first value it matched.
+ */
 final class Placeholders {
     private static final Pattern WORD = Pattern.compile("\\{\\{(\\w+)}}");
 

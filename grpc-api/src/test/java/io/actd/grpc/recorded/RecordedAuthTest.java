@@ -8,8 +8,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Users, roles, permissions and tokens behave as in etcd (spec O-2, C-6, TX-20, A-1 to A-19, A-21, A-22, A-24 to A-31). The recordings
- * leave out the fields that etcd ignores, which {@code AuthFieldsTest} covers.
+ * Users, roles, permissions and tokens behave as in etcd (spec O-2, C-6, TX-20, A-1 to A-19, A-21, A-22, A-24 to A-31).
+ * The recordings leave out the fields that etcd ignores, which {@code AuthFieldsTest} covers.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class RecordedAuthTest {

@@ -195,7 +195,9 @@ class Http1StreamsTest {
 
     private String chunk() throws IOException {
         var text = CharBuffer.allocate(Integer.parseInt(in.readLine(), 16));
-        while (text.hasRemaining()) if (in.read(text) < 0) throw new EOFException();
+        while (text.hasRemaining()) {
+            if (in.read(text) < 0) throw new EOFException();
+        }
         assertEquals("", in.readLine());
         return text.flip().toString();
     }

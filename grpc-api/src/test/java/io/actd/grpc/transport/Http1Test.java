@@ -151,8 +151,9 @@ class Http1Test {
     @Test
     void pipelinedRequests_areServedInOrder() throws IOException {
         for (int i = 0; i < 50; i++) send(PUT);
-        for (int i = 1; i <= 50; i++)
+        for (int i = 1; i <= 50; i++) {
             assertTrue(response().getLast().contains("\"revision\":\"" + (revisionBefore + i) + "\""));
+        }
     }
 
     @Test

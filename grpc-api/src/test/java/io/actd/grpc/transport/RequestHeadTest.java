@@ -36,7 +36,8 @@ class RequestHeadTest {
                 "POST | /a.B/C?x=%zz | application/grpc;     | /a.B/C%3Fx=%25zz",
                 "POST | a.B/C        | application/grpc      | 200 malformed method name: \"a.B/C\"",
                 "POST | /C           | application/grpc      | 200 malformed method name: \"/C\"",
-                "BREW | /a.B/C       | application/grpc      | 405 Received a HEADERS frame with :method \"BREW\" which should be POST",
+                "BREW | /a.B/C       | application/grpc      | 405 Received a HEADERS"
+                        + " frame with :method \"BREW\" which should be POST",
                 "GET  | /health?x=1  | ///                   | /health?x=1",
                 "BREW | /            | text/plain            | 501 unknown HTTP method BREW",
             })

@@ -279,9 +279,7 @@ class BadInputIT {
                     .build();
             for (int batch = 0; batch < 100; batch++) {
                 int before = watch.stream().count();
-                for (int i = 0; i < 100; i++) {
-                    watch.create(create);
-                }
+                for (int i = 0; i < 100; i++) watch.create(create);
                 int created = before + 100;
                 Await.until("100 created", () -> watch.stream().count() == created);
                 watch.stream()
@@ -312,13 +310,9 @@ class BadInputIT {
                 WatchStreamClient healthy = reader.watch()) {
             healthy.createForAll(0);
             healthy.stream().await(0);
-            for (int i = 0; i < 10; i++) {
-                nonReaders.add(hundredWatches());
-            }
+            for (int i = 0; i < 10; i++) nonReaders.add(hundredWatches());
             String value = "v".repeat(10_000);
-            for (int i = 0; i < values; i++) {
-                writer.put("unread/" + i % 10, value);
-            }
+            for (int i = 0; i < values; i++) writer.put("unread/" + i % 10, value);
             Await.until("healthy watcher has all", () -> healthy.events(0).size() >= values);
             assertNormalClientIsServed();
         } finally {

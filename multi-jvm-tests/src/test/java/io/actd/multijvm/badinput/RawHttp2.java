@@ -145,9 +145,7 @@ final class RawHttp2 implements AutoCloseable {
         try {
             InputStream in = socket.getInputStream();
             byte[] some = new byte[4_096];
-            for (int n = in.read(some); n > 0; n = in.read(some)) {
-                all.write(some, 0, n);
-            }
+            for (int n = in.read(some); n > 0; n = in.read(some)) all.write(some, 0, n);
         } catch (SocketTimeoutException silent) {
             assert !socket.isClosed();
         } catch (IOException hungUp) {

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 /** Polls for a condition. If the condition never holds, the failure names it. */
 public final class Await {
     /**
-     * The time after which a test counts as hanging. It is so long that a slow machine does not reach it. While you debug a
-     * test, shorten it with {@code -Dactd.timeout=SECONDS}.
+     * The time after which a test counts as hanging. It is so long that a slow machine does not reach it. While you
+     * debug a test, shorten it with {@code -Dactd.timeout=SECONDS}.
      */
     public static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("actd.timeout", 180));
 

@@ -59,7 +59,9 @@ public final class Browser implements AutoCloseable {
         driver.manage().timeouts().scriptTimeout(Await.TIMEOUT);
     }
 
-    /** Sets the size of the viewport in CSS pixels, which may be less than a window allows, and waits for the layout. */
+    /**
+     * Sets the size of the viewport in CSS pixels, which may be less than a window allows, and waits for the layout.
+     */
     public void resize(int width, int height) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",

@@ -76,9 +76,7 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
     public R await(int index) {
         return Await.value("response " + index, () -> {
             synchronized (responses) {
-                if (index < responses.size()) {
-                    return Optional.of(responses.get(index));
-                }
+                if (index < responses.size()) return Optional.of(responses.get(index));
             }
             failIfClosed();
             return Optional.empty();
@@ -87,9 +85,7 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
 
     private void failIfClosed() {
         Status status = closeStatus;
-        if (status != null) {
-            throw new AssertionError("stream ended with " + status);
-        }
+        if (status != null) throw new AssertionError("stream ended with " + status);
     }
 
     /** The final status, if the stream is closed. */

@@ -23,7 +23,9 @@ import java.time.Instant;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a {@link FaultCluster}. It counts the faults that a test injects, and must not exit for any other reason. */
+/**
+ * A member of a {@link FaultCluster}. It counts the faults that a test injects, and must not exit for any other reason.
+ */
 public final class ClusterMember extends ServerProcess {
     private static final Pattern NO_SPACE = Pattern.compile("No space left on device");
     private static final Pattern DISK_ERROR = Pattern.compile("Input/output error");
@@ -51,7 +53,10 @@ public final class ClusterMember extends ServerProcess {
         this.devices = devices;
     }
 
-    /** Identifies the member and its data. It changes when a test wipes the data, because the member may then serve older state. */
+    /**
+     * Identifies the member and its data. It changes when a test wipes the data, because the member may then serve
+     * older state.
+     */
     public String identity() {
         return name() + (wiped == 0 ? "" : ", wiped " + wiped);
     }
@@ -98,13 +103,18 @@ public final class ClusterMember extends ServerProcess {
         faults.record(Kind.ADDRESS_CHANGED);
     }
 
-    /** Starts the member, kills it after this many steps of saving its key index, and starts it again without waiting. */
+    /**
+     * Starts the member, kills it after this many steps of saving its key index, and starts it again without waiting.
+     */
     public void relaunchAndKillInCheckpoint(int steps) {
         relaunchAndKillAt("checkpoint-after-chunks", steps);
         faults.record(Kind.KILL_IN_CHECKPOINT);
     }
 
-    /** Starts the member, kills it after it has stored this many batches of a snapshot, and starts it again without waiting. */
+    /**
+     * Starts the member, kills it after it has stored this many batches of a snapshot, and starts it again without
+     * waiting.
+     */
     public void relaunchAndKillInTransfer(int batches) {
         relaunchAndKillAt("copy-after-batch", batches);
         faults.record(Kind.KILL_IN_TRANSFER);
@@ -221,7 +231,10 @@ public final class ClusterMember extends ServerProcess {
         WalFile.flip(wal.path(), (middle.begin() + middle.end()) / 2, 0);
     }
 
-    /** Flips a bit this many bytes after a key in each blob file that has it. The member must be down, and may not have stored the key yet. */
+    /**
+     * Flips a bit this many bytes after a key in each blob file that has it. The member must be down, and may not have
+     * stored the key yet.
+     */
     public void flipBitInValue(String key, int offset) throws IOException {
         assertFalse(isAlive(), this + " still runs");
         boolean damaged = false;
@@ -254,7 +267,9 @@ public final class ClusterMember extends ServerProcess {
         faults.record(Kind.WIPE);
     }
 
-    /** Kills the member, gives it an empty disk, starts it with its unchanged command line, and waits until it votes. */
+    /**
+     * Kills the member, gives it an empty disk, starts it with its unchanged command line, and waits until it votes.
+     */
     public void loseDisk() {
         kill();
         wipe();

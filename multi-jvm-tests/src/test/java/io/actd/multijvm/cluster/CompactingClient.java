@@ -34,7 +34,9 @@ final class CompactingClient {
         return revision <= Math.max(0, asked) || compact(revision);
     }
 
-    /** If the outcome of the last compaction is unknown, compacts once more, so that the compacted revision is known. */
+    /**
+     * If the outcome of the last compaction is unknown, compacts once more, so that the compacted revision is known.
+     */
     void finish() {
         if (asked > client.recorder().compacted()) {
             long last = asked + 1;

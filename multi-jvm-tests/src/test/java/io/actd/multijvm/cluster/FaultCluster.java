@@ -44,8 +44,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /**
  * The cluster of a fault test, with a method for each fault that concerns several members.
  *
- * <p>After a test that has not failed, this extension heals the network and starts or resumes every member. If the test has
- * started a {@link #load}, it then stops the clients and checks their history. In the end it kills every process.
+ * <p>After a test that has not failed, this extension heals the network and starts or resumes every member. If the test
+ * has started a {@link #load}, it then stops the clients and checks their history. In the end it kills every process.
  */
 public final class FaultCluster extends Members<ClusterMember>
         implements AfterTestExecutionCallback, AfterEachCallback {
@@ -206,8 +206,9 @@ public final class FaultCluster extends Members<ClusterMember>
             var elsewhere = servers.newDirectory();
             smallDisk = resources.register(
                     SmallDisk.mount(diskContent == SmallDiskContent.LOG ? elsewhere : home, diskMebibytes));
-            if (diskContent != SmallDiskContent.LOG_AND_STORE)
+            if (diskContent != SmallDiskContent.LOG_AND_STORE) {
                 config = config.with("--wal-dir=" + elsewhere.resolve("log"));
+            }
         }
         var powerLossDisk = powerLossDisks
                 ? resources.register(
@@ -300,7 +301,10 @@ public final class FaultCluster extends Members<ClusterMember>
         faults.record(Kind.PACKETS_LOST);
     }
 
-    /** Ends all partitions, delivers the data that they held back, reconnects unplugged members, widens narrow links, and stops packet loss. */
+    /**
+     * Ends all partitions, delivers the data that they held back, reconnects unplugged members, widens narrow links,
+     * and stops packet loss.
+     */
     public void heal() {
         network.heal();
         if (namespaces != null) namespaces.plugIn();
@@ -352,7 +356,9 @@ public final class FaultCluster extends Members<ClusterMember>
         down.forEach(ClusterMember::awaitReady);
     }
 
-    /** Transfers leadership to this member. The leader aborts the transfer while the member lags, so this tries again. */
+    /**
+     * Transfers leadership to this member. The leader aborts the transfer while the member lags, so this tries again.
+     */
     public void moveLeader(ClusterMember to) {
         if (leader() == to) return;
         var request = MoveLeaderRequest.newBuilder().setTargetID(to.id()).build();

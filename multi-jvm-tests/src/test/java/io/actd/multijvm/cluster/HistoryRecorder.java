@@ -26,7 +26,9 @@ public final class HistoryRecorder {
             Status.Code.FAILED_PRECONDITION,
             Status.Code.OUT_OF_RANGE);
 
-    /** Errors that also mean that the request was not executed, although their status codes have other meanings, too. */
+    /**
+     * Errors that also mean that the request was not executed, although their status codes have other meanings, too.
+     */
     private static final Set<String> REJECTION_TEXTS = Set.of(
             "etcdserver: too many requests",
             "etcdserver: mvcc: database space exceeded",
@@ -81,7 +83,10 @@ public final class HistoryRecorder {
         }
     }
 
-    /** Whether the operation counts as a write. Deletes and revocations do not, because they also succeed on a full disk. */
+    /**
+     * Whether the operation counts as a write. Deletes and revocations do not, because they also succeed on a full
+     * disk.
+     */
     private static boolean isWrite(Operation operation) {
         return operation.request() instanceof PutRequest || operation.request() instanceof TxnRequest;
     }

@@ -57,7 +57,9 @@ public final class HistoryVerifier {
                 .toList();
     }
 
-    /** Asserts that the member has the keys, the hash (spec MT-15) and the events that follow from what the clients saw. */
+    /**
+     * Asserts that the member has the keys, the hash (spec MT-15) and the events that follow from what the clients saw.
+     */
     public void assertStoredBy(ServerProcess member) {
         long revision = model.revision();
         var events = history.log().stream()
@@ -99,9 +101,7 @@ public final class HistoryVerifier {
             }
             revision.add(event);
         }
-        if (!revision.isEmpty()) {
-            model.append(revision);
-        }
+        if (!revision.isEmpty()) model.append(revision);
         return model;
     }
 }

@@ -38,14 +38,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
-/** Valid requests whose data, response or number is far beyond the heap of a small member. One instance for each client. */
+/**
+ * Valid requests whose data, response or number is far beyond the heap of a small member. One instance for each client.
+ */
 public final class LargeRequests {
     /** The keys of {@link #fillValues}: 160 MB together. */
     public static final int VALUES = 115;
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1_400_000]);
     private static final int TXN_OPS = 128;
-    /** Errors by which a member protects itself, or which follow from overload and from the requests of other clients. */
+    /**
+     * Errors by which a member protects itself, or which follow from overload and from the requests of other clients.
+     */
     private static final Set<Status.Code> EXPECTED = Set.of(
             Status.Code.RESOURCE_EXHAUSTED,
             Status.Code.UNAVAILABLE,
@@ -199,7 +203,9 @@ public final class LargeRequests {
         return client.call(ResponseLength.of(KVGrpc.getDeleteRangeMethod()), delete.build());
     }
 
-    /** Opens watches with {@code prev_kv} on the large values, with and without {@code fragment}, and never reads them. */
+    /**
+     * Opens watches with {@code prev_kv} on the large values, with and without {@code fragment}, and never reads them.
+     */
     public void watchValues(long startRevision) {
         leaveUnread(
                 "etcdserverpb.Watch/Watch",
@@ -251,8 +257,9 @@ public final class LargeRequests {
     private static String rpcOf(Message request) {
         for (var service : request.getDescriptorForType().getFile().getServices()) {
             for (var rpc : service.getMethods()) {
-                if (rpc.getInputType().equals(request.getDescriptorForType()))
+                if (rpc.getInputType().equals(request.getDescriptorForType())) {
                     return service.getFullName() + "/" + rpc.getName();
+                }
             }
         }
         throw new IllegalArgumentException(request.getDescriptorForType().getFullName());

@@ -34,7 +34,10 @@ final class LeaseHolder {
         this.nextId = (client.number() + 1) * IDS_PER_CLIENT;
     }
 
-    /** Holds a lease of two to four seconds for this many renewals. Returns false if the outcome of its grant is unknown. */
+    /**
+     * Holds a lease of two to four seconds for this many renewals. Returns false if the outcome of its grant is
+     * unknown.
+     */
     boolean holdOneLease(int renewals) {
         return hold(renewals).isPresent();
     }

@@ -51,8 +51,9 @@ final class LeaseRecorder {
     /** Every watch reports every event here. For each deletion the first report counts. */
     void onEvent(Event event) {
         String key = event.getKv().getKey().toStringUtf8();
-        if (event.getType() == Event.EventType.DELETE && key.startsWith(PREFIX))
+        if (event.getType() == Event.EventType.DELETE && key.startsWith(PREFIX)) {
             deletedNanos.merge(key, System.nanoTime(), Math::min);
+        }
     }
 
     /** The number of leases whose key was deleted. */

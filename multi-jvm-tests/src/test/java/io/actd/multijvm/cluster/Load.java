@@ -97,7 +97,10 @@ public final class Load {
         return new RecordingClient(servers, first, recorder);
     }
 
-    /** Runs a step this many times on a new thread, or until the load stops. The step returns false to make its client fail over. */
+    /**
+     * Runs a step this many times on a new thread, or until the load stops. The step returns false to make its client
+     * fail over.
+     */
     private void repeat(RecordingClient client, long times, BooleanSupplier step) {
         clients.add(
                 Thread.ofPlatform().daemon().name("client " + client.number()).start(() -> {
@@ -170,8 +173,9 @@ public final class Load {
     public Load putLargeValues(int count) {
         // A Put that exceeds a short deadline is usually applied, and every watch would record each repetition.
         try (var client = new RecordingClient(servers, 0, recorder, Await.TIMEOUT)) {
-            for (int i = 0; i < count; i++)
+            for (int i = 0; i < count; i++) {
                 putUntilDone(client, LARGE_PREFIX.concat(EtcdClient.bytes("" + i)), 1 << 20);
+            }
         }
         return this;
     }
@@ -235,7 +239,9 @@ public final class Load {
         return this;
     }
 
-    /** Sends at least this many puts as fast as possible, spread over the members, and returns when all have completed. */
+    /**
+     * Sends at least this many puts as fast as possible, spread over the members, and returns when all have completed.
+     */
     public void sendBurst(int inFlight, int count, int valueBytes) {
         var padding = ByteString.copyFrom(new byte[valueBytes]);
         var burst = flood(inFlight, Await.TIMEOUT, requests -> PutRequest.newBuilder()

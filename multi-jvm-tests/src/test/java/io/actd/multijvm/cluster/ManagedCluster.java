@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The processes {@code m1}, {@code m2}… of a cluster with managed membership and three voters, of which the first three are
- * the initial members. Their command lines differ only in name, zone, directory and ports.
+ * The processes {@code m1}, {@code m2}… of a cluster with managed membership and three voters, of which the first three
+ * are the initial members. Their command lines differ only in name, zone, directory and ports.
  *
  * <p>This class only starts processes and reads the cluster's status. It sends no administrative request.
  */
@@ -67,12 +67,17 @@ public final class ManagedCluster {
         return this;
     }
 
-    /** Starts the next process, with its own name, addresses and empty disk. The clients of the killed member move to it. */
+    /**
+     * Starts the next process, with its own name, addresses and empty disk. The clients of the killed member move to
+     * it.
+     */
     public void launchInPlaceOf(ClusterMember killed) {
         killed.relaunch(unstarted.pollFirstEntry().getValue());
     }
 
-    /** Waits until all running processes serve as members of one cluster, which has three voters, all of them running. */
+    /**
+     * Waits until all running processes serve as members of one cluster, which has three voters, all of them running.
+     */
     public ManagedCluster awaitHealthy() {
         cluster.running().forEach(ClusterMember::awaitReady);
         await("three running voters", status -> {
@@ -85,8 +90,8 @@ public final class ManagedCluster {
     }
 
     /**
-     * Waits until no member lags by more than one poll. A restarted member serves earlier, while it may still apply what was written
-     * during its start.
+     * Waits until no member lags by more than one poll. A restarted member serves earlier, while it may still apply
+     * what was written during its start.
      */
     public void awaitCaughtUp() {
         var previousIndex = new AtomicLong(Long.MAX_VALUE);

@@ -29,8 +29,8 @@ final class Network {
     }
 
     /**
-     * Starts a proxy for the peer port of a member. If the proxy cannot tell which member has opened a connection, it closes
-     * the connection, which would otherwise bypass every partition. That member then connects again.
+     * Starts a proxy for the peer port of a member. If the proxy cannot tell which member has opened a connection, it
+     * closes the connection, which would otherwise bypass every partition. That member then connects again.
      */
     TcpProxy proxyFor(ServerConfig member) {
         try {
@@ -46,8 +46,8 @@ final class Network {
     }
 
     /**
-     * Blocks each link between running members for which the predicate (from, to) holds. Returns once each has held back
-     * data, so a partition that affects nobody fails the test.
+     * Blocks each link between running members for which the predicate (from, to) holds. Returns once each has held
+     * back data, so a partition that affects nobody fails the test.
      */
     void block(BiPredicate<ClusterMember, ClusterMember> which) {
         for (var from : running.get()) {
@@ -62,8 +62,9 @@ final class Network {
     /** Delays and limits both directions of all links that this member has used. */
     void shape(ClusterMember member, Duration delay, long bitsPerSecond) {
         links.forEach((direction, link) -> {
-            if (direction.from.equals(member.name()) || direction.to.equals(member.name()))
+            if (direction.from.equals(member.name()) || direction.to.equals(member.name())) {
                 link.shape(delay, bitsPerSecond);
+            }
         });
     }
 

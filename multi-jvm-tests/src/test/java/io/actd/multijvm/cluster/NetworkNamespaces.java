@@ -26,9 +26,7 @@ final class NetworkNamespaces implements AutoCloseable {
     static boolean isPossible() {
         String probe = PREFIX + "probe-" + ProcessHandle.current().pid();
         boolean possible = ip("netns add " + probe).exitCode() == 0;
-        if (possible) {
-            runOrFail("netns del " + probe);
-        }
+        if (possible) runOrFail("netns del " + probe);
         return possible;
     }
 
@@ -101,9 +99,7 @@ final class NetworkNamespaces implements AutoCloseable {
 
     private static String runOrFail(String args) {
         ExternalCommand.Result result = ip(args);
-        if (result.exitCode() != 0) {
-            throw new IllegalStateException("ip " + args + ": " + result.all());
-        }
+        if (result.exitCode() != 0) throw new IllegalStateException("ip " + args + ": " + result.all());
         return result.out();
     }
 

@@ -52,9 +52,7 @@ final class PacketLoss implements AutoCloseable {
 
     private static String runOrFail(String commands) {
         ExternalCommand.Result result = nft(commands);
-        if (result.exitCode() != 0) {
-            throw new IllegalStateException("nft: " + commands + ": " + result.all());
-        }
+        if (result.exitCode() != 0) throw new IllegalStateException("nft: " + commands + ": " + result.all());
         return result.out();
     }
 

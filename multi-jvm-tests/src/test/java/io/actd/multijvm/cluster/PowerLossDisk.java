@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A disk for one member that loses all data that was not synced when its power fails. It is an ext4 file system in a file,
- * mounted through a loop device; only root can mount it.
+ * A disk for one member that loses all data that was not synced when its power fails. It is an ext4 file system in a
+ * file, mounted through a loop device; only root can mount it.
  */
 final class PowerLossDisk implements Closeable {
     private static final long BYTES = 2L << 30; // the file is sparse: only used blocks take space

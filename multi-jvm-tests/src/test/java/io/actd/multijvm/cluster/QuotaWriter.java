@@ -23,9 +23,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Sends the rounds of a {@link QuotaWorkload}, and reads the quota's usage between them. Each write has a request ID, and is
- * retried at the next member until its outcome is known. The history has all attempts as one operation, so its checkers find a
- * write that was applied twice, and a retry with another response than the original one.
+ * Sends the rounds of a {@link QuotaWorkload}, and reads the quota's usage between them. Each write has a request ID,
+ * and is retried at the next member until its outcome is known. The history has all attempts as one operation, so its
+ * checkers find a write that was applied twice, and a retry with another response than the original one.
  */
 final class QuotaWriter {
     private static final Duration PAUSE = Duration.ofMillis(300);

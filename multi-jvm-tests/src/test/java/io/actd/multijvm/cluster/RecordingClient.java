@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A client with a single server reconnects to that server.
  */
 final class RecordingClient implements AutoCloseable {
-    /** A short deadline lets the client leave a member that is cut off. A call that exceeds it has an unknown outcome. */
+    /**
+     * A short deadline lets the client leave a member that is cut off. A call that exceeds it has an unknown outcome.
+     */
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
     private final int number;

@@ -128,9 +128,7 @@ final class ResumingWatch {
             call.sendMessage(WatchRequest.newBuilder()
                     .setCreateRequest(wanted.toBuilder().setStartRevision(from))
                     .build());
-            while (over.getCount() > 0 && !stopped.getAsBoolean()) {
-                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            }
+            while (over.getCount() > 0 && !stopped.getAsBoolean()) LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             detach();
             call.cancel("watched enough", null);
         }
@@ -144,9 +142,7 @@ final class ResumingWatch {
         @Override
         public void onMessage(WatchResponse response) {
             synchronized (responses) {
-                if (detached) {
-                    return;
-                }
+                if (detached) return;
                 responses.add(new History.TimedResponse(System.nanoTime(), response));
                 response.getEventsList().forEach(onEvent);
                 if (response.getEventsCount() > 0) {
@@ -158,9 +154,7 @@ final class ResumingWatch {
                 } else if (!response.getCreated() && !response.getCanceled()) { // a progress notification
                     lastRevision = Math.max(lastRevision, response.getHeader().getRevision());
                 }
-                if (response.getCanceled()) {
-                    over.countDown();
-                }
+                if (response.getCanceled()) over.countDown();
             }
         }
 

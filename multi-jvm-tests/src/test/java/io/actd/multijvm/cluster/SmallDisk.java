@@ -45,9 +45,7 @@ final class SmallDisk implements Closeable {
     void fill(int mebibytesLeft) {
         try (OutputStream out = Files.newOutputStream(ballast())) {
             byte[] chunk = new byte[MEBIBYTE];
-            while (directory.toFile().getUsableSpace() > (long) mebibytesLeft * MEBIBYTE) {
-                out.write(chunk);
-            }
+            while (directory.toFile().getUsableSpace() > (long) mebibytesLeft * MEBIBYTE) out.write(chunk);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -73,8 +71,6 @@ final class SmallDisk implements Closeable {
 
     static void runOrFail(String... args) {
         ExternalCommand.Result result = ExternalCommand.run(List.of(args), Map.of(), "");
-        if (result.exitCode() != 0) {
-            throw new IllegalStateException(String.join(" ", args) + ": " + result.all());
-        }
+        if (result.exitCode() != 0) throw new IllegalStateException(String.join(" ", args) + ": " + result.all());
     }
 }

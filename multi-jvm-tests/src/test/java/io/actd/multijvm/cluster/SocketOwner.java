@@ -24,7 +24,10 @@ final class SocketOwner {
                 .findFirst());
     }
 
-    /** A table can have thousands of lines. If this is slow, handshakes time out, and their retries make it slower still. */
+    /**
+     * A table can have thousands of lines. If this is slow, handshakes time out, and their retries make it slower
+     * still.
+     */
     private static Optional<String> inode(int localPort, int remotePort) {
         var local = hex(localPort);
         var remote = hex(remotePort);
@@ -50,9 +53,7 @@ final class SocketOwner {
     private static boolean holds(long pid, String socket) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"))) {
             for (Path file : files) {
-                if (isLinkTo(file, socket)) {
-                    return true;
-                }
+                if (isLinkTo(file, socket)) return true;
             }
         } catch (IOException processIsGone) {
             return false;

@@ -176,7 +176,10 @@ class ConsoleAdministrationIT extends ConsoleTestBase {
         checkLayout("access");
     }
 
-    /** The console enables authentication with a temporary user, with which it can undo the change if root cannot log in. */
+    /**
+     * The console enables authentication with a temporary user, with which it can undo the change if root cannot log
+     * in.
+     */
     private static void disableAndEnableAuthentication() {
         browser.click("button", "Disable authentication");
         confirm("Disable");
@@ -329,8 +332,9 @@ class ConsoleAdministrationIT extends ConsoleTestBase {
 
     private static List<String> permissionsOf(String role) {
         var all = new ArrayList<String>();
-        for (var each : call("auth/role/get", "{'role':'" + role + "'}").path("perm"))
+        for (var each : call("auth/role/get", "{'role':'" + role + "'}").path("perm")) {
             all.add(each.path("permType").asText("READ") + " " + bytes(each, "key") + ".." + bytes(each, "range_end"));
+        }
         return all;
     }
 

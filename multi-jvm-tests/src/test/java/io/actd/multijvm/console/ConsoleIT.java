@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
-/** One journey through each page about the data, on three members with managed membership and without authentication. */
+/**
+ * One journey through each page about the data, on three members with managed membership and without authentication.
+ */
 @Tag("slow")
 class ConsoleIT extends ConsoleTestBase {
     /** As long as the names in a Kubernetes cluster, which must fit on a phone. */

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * One Chromium, and a client of the JSON gateway, for the member that a subclass starts. The tests of a class share both, so
- * each uses its own keys and lease IDs. Keys and values are strings with one character for each byte.
+ * One Chromium, and a client of the JSON gateway, for the member that a subclass starts. The tests of a class share
+ * both, so each uses its own keys and lease IDs. Keys and values are strings with one character for each byte.
  */
 @SuppressWarnings("NullAway.Init")
 abstract class ConsoleTestBase {
@@ -108,8 +108,8 @@ abstract class ConsoleTestBase {
     }
 
     /**
-     * Checks the open dialog, or else the page, at the width of a phone: nothing is off the screen, and no text wraps every
-     * few characters. With {@code -Dactd.screenshots=DIRECTORY}, it also saves pictures under this name.
+     * Checks the open dialog, or else the page, at the width of a phone: nothing is off the screen, and no text wraps
+     * every few characters. With {@code -Dactd.screenshots=DIRECTORY}, it also saves pictures under this name.
      */
     static void checkLayout(String name) {
         var directory = System.getProperty("actd.screenshots");
@@ -143,7 +143,10 @@ abstract class ConsoleTestBase {
         }
     }
 
-    /** Writes the keys of a Pekko application under {@code PARENTapps/shop-}. {@code ConsoleFixtureIT} checks them against the real plugins. */
+    /**
+     * Writes the keys of a Pekko application under {@code PARENTapps/shop-}. {@code ConsoleFixtureIT} checks them
+     * against the real plugins.
+     */
     static void putPekkoApplication(String parent) throws IOException {
         var lease = call("lease/grant", "{'TTL':3600}").path("ID").asLong();
         for (var kv : JSON.readTree(ConsoleTestBase.class.getResourceAsStream("/pekko-application.json"))) {

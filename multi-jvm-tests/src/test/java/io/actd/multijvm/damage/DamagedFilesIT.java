@@ -57,7 +57,10 @@ class DamagedFilesIT {
             return role == Role.SOLE;
         }
 
-        /** LevelDB maps some files into memory. While it has them open, only changes to their records are within actd's reach. */
+        /**
+         * LevelDB maps some files into memory. While it has them open, only changes to their records are within actd's
+         * reach.
+         */
         boolean applies() {
             if (engine == StorageEngine.ROCKSDB) return true;
             return switch (kind) {
@@ -125,11 +128,15 @@ class DamagedFilesIT {
 
     static Stream<Case> cases() {
         var all = new ArrayList<Case>();
-        for (var kind : FileKind.values())
-            for (var damage : Damage.values())
-                for (var engine : StorageEngine.values())
-                    for (var role : Role.values())
+        for (var kind : FileKind.values()) {
+            for (var damage : Damage.values()) {
+                for (var engine : StorageEngine.values()) {
+                    for (var role : Role.values()) {
                         for (var state : State.values()) all.add(new Case(engine, role, state, kind, damage));
+                    }
+                }
+            }
+        }
         var wanted = System.getProperty("faults.cases");
         return all.stream()
                 .filter(Case::applies)
@@ -139,7 +146,10 @@ class DamagedFilesIT {
                 .sorted(Comparator.comparing(Case::fixture));
     }
 
-    /** The sample has each kind of file once on a sole member and once in a cluster. The role, the damage, the engine and the state rotate. */
+    /**
+     * The sample has each kind of file once on a sole member and once in a cluster. The role, the damage, the engine
+     * and the state rotate.
+     */
     private static boolean isInSample(Case c) {
         int kind = List.of(FileKind.values()).indexOf(c.kind());
         if (c.role() == (kind % 2 == 0 ? Role.FOLLOWER : Role.LEADER)) return false;
@@ -216,7 +226,9 @@ class DamagedFilesIT {
                     && FileKind.LAST_WAL_SEGMENT
                                     .list(process.config().dataDir())
                                     .size()
-                            < 2) Await.retry("a large entry", () -> client.delete("x".repeat(1 << 20)));
+                            < 2) {
+                Await.retry("a large entry", () -> client.delete("x".repeat(1 << 20)));
+            }
         }
         model.write(process);
         model.compact(process);

@@ -53,7 +53,10 @@ final class DamagedMember {
         this.seenLines = process.log().all().size();
     }
 
-    /** Starts the member. Returns false if it refuses, in which case it must name the remedy and keep the records for it. */
+    /**
+     * Starts the member. Returns false if it refuses, in which case it must name the remedy and keep the records for
+     * it.
+     */
     boolean start() {
         var before = storedMarkers();
         readLog();
@@ -72,12 +75,13 @@ final class DamagedMember {
     private Set<String> storedMarkers() {
         var markers = new TreeSet<String>();
         for (var kind : List.of(FileKind.BLOB, FileKind.MAIN_TABLE, FileKind.REVISIONS_TABLE)) {
-            for (var file : kind.list(process.config().dataDir()))
+            for (var file : kind.list(process.config().dataDir())) {
                 Model.MARKER
                         .matcher(FileKind.read(file))
                         .results()
                         .map(MatchResult::group)
                         .forEach(markers::add);
+            }
         }
         return markers;
     }
@@ -88,7 +92,10 @@ final class DamagedMember {
         assertTrue(process.awaitExit() <= 1, () -> process.log().tail(10));
     }
 
-    /** Compares all data with the model, before and after the engine has compacted its files. Does nothing once the member has exited. */
+    /**
+     * Compares all data with the model, before and after the engine has compacted its files. Does nothing once the
+     * member has exited.
+     */
     void compareAroundCompaction() {
         try (var client = process.connect()) {
             compare(client);
@@ -121,7 +128,10 @@ final class DamagedMember {
         succeeds(client, model::assertLeasesAndUsers);
     }
 
-    /** Repeats a read while the member is unavailable. Returns false if it has exited, or if it is alone and reports damage. */
+    /**
+     * Repeats a read while the member is unavailable. Returns false if it has exited, or if it is alone and reports
+     * damage.
+     */
     private boolean succeeds(EtcdClient client, Consumer<EtcdClient> read) {
         return Await.pollSlowly(process + " responds", () -> {
             if (!process.isAlive()) return Optional.of(false);
@@ -130,11 +140,15 @@ final class DamagedMember {
                 return Optional.of(true);
             } catch (StatusRuntimeException e) {
                 var status = e.getStatus();
-                if (alone && status.getCode() == Status.Code.DATA_LOSS) outcome = Outcome.VALUES_LOST;
-                else if (alone && EtcdError.STORE_CORRUPT.text().equals(status.getDescription()))
+                if (alone && status.getCode() == Status.Code.DATA_LOSS) {
+                    outcome = Outcome.VALUES_LOST;
+                } else if (alone && EtcdError.STORE_CORRUPT.text().equals(status.getDescription())) {
                     outcome = Outcome.READS_FAIL;
-                else if (status.getCode() == Status.Code.UNAVAILABLE) return Optional.empty();
-                else throw e;
+                } else if (status.getCode() == Status.Code.UNAVAILABLE) {
+                    return Optional.empty();
+                } else {
+                    throw e;
+                }
                 return Optional.of(false);
             }
         });

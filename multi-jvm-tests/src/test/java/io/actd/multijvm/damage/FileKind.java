@@ -30,7 +30,9 @@ enum FileKind {
     SCRUB_POSITION("snap/*/scrub"),
     DISK_JSON("disk.json"),
     LAST_WAL_SEGMENT("wal/*.wal"),
-    /** A segment whose entries are all in the store. It comes last, because a second segment makes each start slower. */
+    /**
+     * A segment whose entries are all in the store. It comes last, because a second segment makes each start slower.
+     */
     OLD_WAL_SEGMENT("wal/0000000000000000-*.wal");
 
     /** The rest of a WAL segment is unused in this test. */
@@ -57,7 +59,10 @@ enum FileKind {
         });
     }
 
-    /** Waits for a file of this kind, and returns a byte that matters. In a file with records, that is one of a live record. */
+    /**
+     * Waits for a file of this kind, and returns a byte that matters. In a file with records, that is one of a live
+     * record.
+     */
     Place locate(Path dataDir, Model model) {
         return Await.pollSlowly("a file of kind " + this, () -> list(dataDir).reversed().stream()
                 .map(file -> new Place(file, offsetIn(read(file), model)))

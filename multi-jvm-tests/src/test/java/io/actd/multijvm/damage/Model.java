@@ -116,7 +116,10 @@ final class Model {
         FileKind.MAIN_LOG.locate(member.config().dataDir(), this);
     }
 
-    /** Moves all records of this member into tables. Then it deletes old revisions, so that the next defragmentation rewrites those tables. */
+    /**
+     * Moves all records of this member into tables. Then it deletes old revisions, so that the next defragmentation
+     * rewrites those tables.
+     */
     void compact(ServerProcess member) {
         member.callUntilDone(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
         var compaction = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true);

@@ -63,15 +63,11 @@ public final class Differential {
         StepGenerator generator = new StepGenerator(seed, store);
         for (int i = 0; i < steps; i++) {
             Optional<String> difference = runStepCatching(generator.next());
-            if (difference.isPresent()) {
-                return new Result(seed, i, Optional.of(describe(i, difference.get())));
-            }
+            if (difference.isPresent()) return new Result(seed, i, Optional.of(describe(i, difference.get())));
         }
         for (Step last : finalSteps()) {
             Optional<String> difference = runStepCatching(last);
-            if (difference.isPresent()) {
-                return new Result(seed, steps, Optional.of(describe(steps, difference.get())));
-            }
+            if (difference.isPresent()) return new Result(seed, steps, Optional.of(describe(steps, difference.get())));
         }
         return new Result(seed, steps, Optional.empty());
     }
@@ -103,20 +99,14 @@ public final class Differential {
 
     private Optional<String> runStep(Step step) {
         lastSteps.add(step.toString());
-        if (lastSteps.size() > REMEMBERED_STEPS) {
-            lastSteps.remove();
-        }
-        if (step instanceof Step.AwaitWatches) {
-            return awaitWatches();
-        }
+        if (lastSteps.size() > REMEMBERED_STEPS) lastSteps.remove();
+        if (step instanceof Step.AwaitWatches) return awaitWatches();
         CompletableFuture<StepResult> first = etcd.start(step);
         CompletableFuture<StepResult> second = actd.start(step);
         StepResult ofEtcd = first.join();
         StepResult ofActd = second.join();
         store.learn(step, ofEtcd);
-        if (equal(step, ofEtcd, ofActd)) {
-            return Optional.empty();
-        }
+        if (equal(step, ofEtcd, ofActd)) return Optional.empty();
         return Optional.of("  etcd: " + ofEtcd + "\n  actd: " + ofActd);
     }
 
@@ -161,9 +151,7 @@ public final class Differential {
                 LockSupport.parkNanos(1_000_000);
             }
             Optional<String> split = splitRevision(watcher.id());
-            if (split.isPresent()) {
-                return split;
-            }
+            if (split.isPresent()) return split;
         }
         return Optional.empty();
     }
@@ -174,9 +162,7 @@ public final class Differential {
         List<WatchResponse> endOfEtcd = cancellations(etcd.responses(watcher.id()));
         boolean sameEnd = endOfEtcd.equals(cancellations(actd.responses(watcher.id())))
                 && endOfEtcd.isEmpty() != (watcher.startsCompacted() || store.isCancelled(watcher));
-        if (!sameEnd || store.isCancelled(watcher)) {
-            return sameEnd && oneBeginsWithOther(ofEtcd, ofActd);
-        }
+        if (!sameEnd || store.isCancelled(watcher)) return sameEnd && oneBeginsWithOther(ofEtcd, ofActd);
         return withoutPrevious(ofEtcd).equals(expected) && ofActd.equals(ofEtcd);
     }
 
@@ -184,7 +170,9 @@ public final class Differential {
         return events.stream().map(Differences::withoutPrevious).toList();
     }
 
-    /** A watcher may have been cancelled while it caught up, so one server may have sent fewer events than the other. */
+    /**
+     * A watcher may have been cancelled while it caught up, so one server may have sent fewer events than the other.
+     */
     private static boolean oneBeginsWithOther(List<Event> etcd, List<Event> actd) {
         int common = Math.min(etcd.size(), actd.size());
         for (int i = 0; i < common; i++) {

@@ -68,9 +68,7 @@ final class KvRequests {
     ByteString value() {
         int size = random.nextInt(100) == 0 ? random.nextInt(20_000) : random.nextInt(12);
         byte[] value = new byte[size];
-        for (int i = 0; i < size; i++) {
-            value[i] = (byte) ('a' + random.nextInt(3));
-        }
+        for (int i = 0; i < size; i++) value[i] = (byte) ('a' + random.nextInt(3));
         return ByteString.copyFrom(value);
     }
 
@@ -79,12 +77,8 @@ final class KvRequests {
         boolean ignoreValue = mayIgnore && random.nextInt(10) == 0;
         boolean ignoreLease = mayIgnore && random.nextInt(10) == 0;
         boolean bad = random.nextInt(8) == 0;
-        if (!ignoreValue || bad) {
-            put.setValue(value());
-        }
-        if ((!ignoreLease && random.nextInt(3) == 0) || (bad && random.nextBoolean())) {
-            put.setLease(lease());
-        }
+        if (!ignoreValue || bad) put.setValue(value());
+        if ((!ignoreLease && random.nextInt(3) == 0) || (bad && random.nextBoolean())) put.setLease(lease());
         return put.setIgnoreValue(ignoreValue).setIgnoreLease(ignoreLease).build();
     }
 
@@ -111,18 +105,10 @@ final class KvRequests {
                 .setSerializable(random.nextInt(4) == 0)
                 .setKeysOnly(random.nextInt(8) == 0)
                 .setCountOnly(random.nextInt(8) == 0);
-        if (random.nextInt(3) == 0) {
-            range.setLimit(random.nextInt(-2, 6));
-        }
-        if (random.nextInt(3) == 0) {
-            range.setRevision(revision());
-        }
-        if (random.nextInt(3) == 0) {
-            sort(range);
-        }
-        if (random.nextInt(4) == 0) {
-            filters(range);
-        }
+        if (random.nextInt(3) == 0) range.setLimit(random.nextInt(-2, 6));
+        if (random.nextInt(3) == 0) range.setRevision(revision());
+        if (random.nextInt(3) == 0) sort(range);
+        if (random.nextInt(4) == 0) filters(range);
         return range.build();
     }
 
@@ -133,18 +119,10 @@ final class KvRequests {
     }
 
     private void filters(RangeRequest.Builder range) {
-        if (random.nextBoolean()) {
-            range.setMinModRevision(revision());
-        }
-        if (random.nextBoolean()) {
-            range.setMaxModRevision(revision());
-        }
-        if (random.nextBoolean()) {
-            range.setMinCreateRevision(revision());
-        }
-        if (random.nextBoolean()) {
-            range.setMaxCreateRevision(revision());
-        }
+        if (random.nextBoolean()) range.setMinModRevision(revision());
+        if (random.nextBoolean()) range.setMaxModRevision(revision());
+        if (random.nextBoolean()) range.setMinCreateRevision(revision());
+        if (random.nextBoolean()) range.setMaxCreateRevision(revision());
     }
 
     /** A revision near an important one, such as the newest or the compacted revision. */

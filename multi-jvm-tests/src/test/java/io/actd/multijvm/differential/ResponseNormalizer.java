@@ -29,9 +29,7 @@ final class ResponseNormalizer {
         if (request instanceof RangeRequest range && normalized instanceof RangeResponse keyValues) {
             return range(range, keyValues);
         }
-        if (request instanceof TxnRequest txn && normalized instanceof TxnResponse results) {
-            return txn(txn, results);
-        }
+        if (request instanceof TxnRequest txn && normalized instanceof TxnResponse results) return txn(txn, results);
         if (normalized instanceof LeaseLeasesResponse leases) {
             return leases.toBuilder() // spec L-17
                     .clearLeases()
@@ -52,9 +50,7 @@ final class ResponseNormalizer {
 
     private static Message withoutIds(Message response) {
         var header = response.getDescriptorForType().findFieldByName("header");
-        if (header == null || !response.hasField(header)) {
-            return response;
-        }
+        if (header == null || !response.hasField(header)) return response;
         ResponseHeader full = (ResponseHeader) response.getField(header);
         ResponseHeader local =
                 ResponseHeader.newBuilder().setRevision(full.getRevision()).build();
@@ -67,9 +63,7 @@ final class ResponseNormalizer {
             return response; // this violates spec TX-10, and the comparison will show it
         }
         TxnResponse.Builder canonical = response.toBuilder();
-        for (int i = 0; i < ops.size(); i++) {
-            canonical.setResponses(i, op(ops.get(i), response.getResponses(i)));
-        }
+        for (int i = 0; i < ops.size(); i++) canonical.setResponses(i, op(ops.get(i), response.getResponses(i)));
         return canonical.build();
     }
 
@@ -92,9 +86,7 @@ final class ResponseNormalizer {
         if (request.getKeysOnly()) { // spec RG-9: the lease may be there or not
             keyValues.replaceAll(keyValue -> keyValue.toBuilder().clearLease().build());
         }
-        if (request.getSortTarget() != SortTarget.KEY) {
-            normalizeTies(request, keyValues);
-        }
+        if (request.getSortTarget() != SortTarget.KEY) normalizeTies(request, keyValues);
         return response.toBuilder().clearKvs().addAllKvs(keyValues).build();
     }
 

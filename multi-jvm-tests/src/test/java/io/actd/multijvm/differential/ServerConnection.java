@@ -36,9 +36,7 @@ final class ServerConnection implements AutoCloseable {
 
     ServerConnection(String endpoint) {
         client = EtcdClient.connect(endpoint);
-        for (int i = 0; i < STREAMS; i++) {
-            streams.add(client.watch());
-        }
+        for (int i = 0; i < STREAMS; i++) streams.add(client.watch());
         log = client.watch();
         log.createForAll(1);
     }

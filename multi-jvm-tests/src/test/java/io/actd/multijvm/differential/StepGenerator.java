@@ -34,9 +34,7 @@ final class StepGenerator {
     }
 
     Step next() {
-        if (planned.isEmpty()) {
-            plan();
-        }
+        if (planned.isEmpty()) plan();
         return planned.remove();
     }
 
@@ -109,9 +107,7 @@ final class StepGenerator {
     private void watch() {
         if (!store.open().isEmpty() && (store.open().size() >= MAX_WATCHERS || random.nextInt(3) == 0)) {
             var watcher = store.open().get(random.nextInt(store.open().size()));
-            if (random.nextInt(4) == 0) {
-                planned.add(new Step.AwaitWatches());
-            }
+            if (random.nextInt(4) == 0) planned.add(new Step.AwaitWatches());
             planned.add(new Step.CancelWatch(watcher.id()));
             return;
         }
@@ -127,18 +123,10 @@ final class StepGenerator {
                 && create.getStartRevision() < store.compacted()) {
             create.setStartRevision(2); // no key is older, so actd cancels the watch as etcd does (spec W-39)
         }
-        if (random.nextInt(4) == 0) {
-            create.addFilters(FilterType.forNumber(random.nextInt(2)));
-        }
-        if (random.nextInt(10) == 0) {
-            create.addFiltersValue(7); // spec W-10
-        }
-        if (random.nextInt(4) == 0) {
-            watchId(stream, create);
-        }
-        if (random.nextInt(4) == 0) {
-            create.setFragment(true);
-        }
+        if (random.nextInt(4) == 0) create.addFilters(FilterType.forNumber(random.nextInt(2)));
+        if (random.nextInt(10) == 0) create.addFiltersValue(7); // spec W-10
+        if (random.nextInt(4) == 0) watchId(stream, create);
+        if (random.nextInt(4) == 0) create.setFragment(true);
         planned.add(new Step.OpenWatch(stream, create.build()));
     }
 
@@ -153,9 +141,7 @@ final class StepGenerator {
             return;
         }
         long id = random.nextInt(4) == 0 ? -2 - random.nextInt(1000) : 1_000 + random.nextInt(1_000_000);
-        if (!store.wasUsed(stream, id)) {
-            create.setWatchId(id);
-        }
+        if (!store.wasUsed(stream, id)) create.setWatchId(id);
     }
 
     private long startRevision() {

@@ -52,9 +52,7 @@ final class StoreView {
     private final List<Watcher> open = new ArrayList<>();
 
     void learn(Step step, StepResult outcome) {
-        if (!(outcome instanceof StepResult.Success response)) {
-            return;
-        }
+        if (!(outcome instanceof StepResult.Success response)) return;
         learnRevision(response.message());
         switch (step) {
             case Step.Call<?, ?> call
@@ -71,23 +69,17 @@ final class StoreView {
 
     private void learnRevision(Message message) {
         var field = message.getDescriptorForType().findFieldByName("header");
-        if (field != null) {
-            revision = Math.max(revision, ((ResponseHeader) message.getField(field)).getRevision());
-        }
+        if (field != null) revision = Math.max(revision, ((ResponseHeader) message.getField(field)).getRevision());
     }
 
     private void learnWatcher(Step.OpenWatch watch, WatchResponse created) {
-        if (created.getCanceled() || watch.request().getStartRevision() < 0) {
-            return;
-        }
+        if (created.getCanceled() || watch.request().getStartRevision() < 0) return;
         var id = new Step.WatcherId(watch.stream(), created.getWatchId());
         long start = watch.request().getStartRevision();
         long from = start > 0 ? start : created.getHeader().getRevision() + 1; // spec W-5
         Watcher watcher = new Watcher(id, watch.request(), from, compacted);
         opened.put(id, watcher);
-        if (!watcher.startsCompacted()) {
-            open.add(watcher);
-        }
+        if (!watcher.startsCompacted()) open.add(watcher);
     }
 
     /** The newest revision seen. */

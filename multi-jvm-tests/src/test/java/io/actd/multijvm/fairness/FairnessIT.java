@@ -35,10 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Beside each aggressor, victims at the leader and at a follower lose no lease and no event, none of their requests fails, and
- * there is no election. The election timeout, and with it the request timeout, is so long that a slow machine does not reach it.
- * The members share the processors with the aggressor, so one of them may really be slower. It must not hand over for that here.
- * {@code testing/bench/run --fairness} measures the latencies.
+ * Beside each aggressor, victims at the leader and at a follower lose no lease and no event, none of their requests
+ * fails, and there is no election. The election timeout, and with it the request timeout, is so long that a slow
+ * machine does not reach it. The members share the processors with the aggressor, so one of them may really be slower.
+ * It must not hand over for that here. {@code testing/bench/run --fairness} measures the latencies.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
 @Tag("rotating")
@@ -176,11 +176,12 @@ class FairnessIT {
         try (var client = cluster.leader().connect()) {
             for (int first = 0; first < keys; first += KEYS_PER_TXN) {
                 var txn = TxnRequest.newBuilder();
-                for (int i = first; i < first + KEYS_PER_TXN; i++)
+                for (int i = first; i < first + KEYS_PER_TXN; i++) {
                     txn.addSuccessBuilder()
                             .getRequestPutBuilder()
                             .setKey(bytes(prefix + i))
                             .setValue(value);
+                }
                 revision = Await.retry("the keys are put", () -> client.call(KVGrpc.getTxnMethod(), txn.build()))
                         .getHeader()
                         .getRevision();

@@ -62,8 +62,9 @@ final class Victim implements AutoCloseable {
     }
 
     private void renew() {
-        for (long lease : leases)
+        for (long lease : leases) {
             keepAlives.send(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+        }
     }
 
     /** Makes three writes and a read, one after the other. */

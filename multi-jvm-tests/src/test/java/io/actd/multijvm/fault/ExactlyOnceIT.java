@@ -68,7 +68,8 @@ class ExactlyOnceIT {
             int round = 0;
             for (; retried < RETRIES; round++) round(round);
             System.out.printf(
-                    "ExactlyOnceIT: %s IDs: %d puts, %d retried after %d kills and %d broken connections, %d applied twice%n",
+                    "ExactlyOnceIT: %s IDs: %d puts, %d retried after %d kills and"
+                            + " %d broken connections, %d applied twice%n",
                     withIds ? "with" : "without", writes, retried, kills, round - kills, duplicates);
             return duplicates;
         }
@@ -112,11 +113,13 @@ class ExactlyOnceIT {
                 var stored = read(client, prefix);
                 assertEquals(BATCH, stored.size());
                 for (var keyValue : stored) {
-                    if (keyValue.getVersion() > 1) duplicates++;
-                    else
+                    if (keyValue.getVersion() > 1) {
+                        duplicates++;
+                    } else {
                         assertEquals(
                                 keyValue.getModRevision(),
                                 acknowledged.get(keyValue.getKey().toStringUtf8()));
+                    }
                 }
             }
         }

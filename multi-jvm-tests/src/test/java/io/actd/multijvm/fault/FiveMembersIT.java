@@ -30,8 +30,9 @@ class FiveMembersIT {
             var followers = cluster.followers();
             var pair = List.of(cluster.leader(), followers.get(random.nextInt(followers.size())));
             var recoveries = new ArrayList<Runnable>();
-            for (var member : pair)
+            for (var member : pair) {
                 recoveries.add(inject(Fault.values()[random.nextInt(Fault.values().length)], member));
+            }
             load.awaitWrites(300);
             pair.stream().filter(member -> !member.isAlive()).forEach(ClusterMember::relaunch);
             load.awaitWrites(100);

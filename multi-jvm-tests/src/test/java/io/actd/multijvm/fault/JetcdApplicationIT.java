@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An application uses one jetcd client for all members, while one member after another is killed, restarted or replaced. */
+/**
+ * An application uses one jetcd client for all members, while one member after another is killed, restarted or
+ * replaced.
+ */
 @Tag("rotating")
 class JetcdApplicationIT {
     private static final ByteSequence KEY = ByteSequence.from("key", UTF_8);
@@ -84,7 +87,9 @@ class JetcdApplicationIT {
         write.run();
     }
 
-    /** jetcd resumes a watch by itself, unless the connection breaks while it sends. The application then watches again. */
+    /**
+     * jetcd resumes a watch by itself, unless the connection breaks while it sends. The application then watches again.
+     */
     private void watch(Client jetcd) {
         // Only this key is written, so its version n has the revision n + 1.
         var option =

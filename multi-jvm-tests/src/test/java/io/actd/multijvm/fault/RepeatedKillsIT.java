@@ -85,8 +85,9 @@ class RepeatedKillsIT {
             cluster.narrowLinks(cluster.member(random.nextInt(3)), Duration.ofMillis(40), 5_000_000);
             for (int j = 0; j < 3; j++) {
                 var killed = killSome();
-                for (var member : killed)
+                for (var member : killed) {
                     member.flipBitInValue(keys.get(cluster.members().indexOf(member)), 100 + random.nextInt(1_000_000));
+                }
                 killed.forEach(ClusterMember::relaunch);
                 load.awaitWrites(1 + random.nextInt(30));
             }

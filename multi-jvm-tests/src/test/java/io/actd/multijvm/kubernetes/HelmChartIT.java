@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The chart with Helm 4.2 and kube-apiserver 1.34.3, which keeps its objects in actd. {@link KubeletIT} runs the pods. */
+/**
+ * The chart with Helm 4.2 and kube-apiserver 1.34.3, which keeps its objects in actd. {@link KubeletIT} runs the pods.
+ */
 @Tag("slow")
 class HelmChartIT {
     @RegisterExtension
@@ -184,8 +186,9 @@ class HelmChartIT {
                 b: {nameOverride: events, image: {repository: "localhost:5000/actd"}, podSecurityContext: {runAsUser: ""}}
                 """);
         var objects = output(run("helm", "template", "app", parent.toString()));
-        for (var expected : List.of("mirror.invalid/team/actd:", "mirror.invalid/actd:", "app-locks", "app-events"))
+        for (var expected : List.of("mirror.invalid/team/actd:", "mirror.invalid/actd:", "app-locks", "app-events")) {
             assertContains(expected, objects);
+        }
         assertFalse(objects.contains("app.kubernetes.io/name: actd") || objects.contains("runAsUser"), objects);
     }
 

@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Runs the images of a release under a real kubelet, with the scripts in {@code testing/kubernetes}. The property {@code actd.kubeconfig} selects a
- * cluster for the chart, which must have the image already. Without it, and always for kubeadm, a local node is started.
+ * Runs the images of a release under a real kubelet, with the scripts in {@code testing/kubernetes}. The property
+ * {@code actd.kubeconfig} selects a cluster for the chart, which must have the image already. Without it, and always
+ * for kubeadm, a local node is started.
  */
 @Tag("soak")
 @Isolated

@@ -54,8 +54,8 @@ class MonitoringIT {
                 var prometheus = new Prometheus(directory, "any-name", targets)) {
             Tools.await("the backup is ready", backup, () -> Tools.get("http://" + backupAddress + "/readyz")
                     .isPresent());
-            prometheus.await(
-                    "count(actd:member:up) == 3 and count(actd:backup:up) == 1 unless on () ALERTS{severity='critical'}");
+            prometheus.await("count(actd:member:up) == 3 and count(actd:backup:up) == 1"
+                    + " unless on () ALERTS{severity='critical'}");
             members.getFirst().put("k", "v");
             assertDashboardAndAlertsHaveData(prometheus);
 

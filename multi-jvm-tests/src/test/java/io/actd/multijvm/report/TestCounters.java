@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Counts test runs and faults for the totals of {@code testing/soak}. Each line of {@code target/counts} is a name, a tab and a number. */
+/**
+ * Counts test runs and faults for the totals of {@code testing/soak}. Each line of {@code target/counts} is a name, a
+ * tab and a number.
+ */
 public final class TestCounters {
     private static final Path FILE = Path.of("target", "counts");
 
@@ -25,9 +28,7 @@ public final class TestCounters {
     /** Adds a run in which clients made this many operations. */
     public static void addRun(boolean passed, long operations) {
         add("runs", 1);
-        if (!passed) {
-            add("failed runs", 1);
-        }
+        if (!passed) add("failed runs", 1);
         add("operations checked", operations);
     }
 }

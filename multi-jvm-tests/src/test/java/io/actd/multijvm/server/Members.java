@@ -69,7 +69,9 @@ public class Members<M extends ServerProcess> {
         return members.stream().map(ServerProcess::endpoint).collect(Collectors.joining(","));
     }
 
-    /** The running member that reports itself as the leader of the newest term. Waits for an election if there is none. */
+    /**
+     * The running member that reports itself as the leader of the newest term. Waits for an election if there is none.
+     */
     public M leader() {
         return Await.pollSlowly("a leader", () -> {
             var leadersByTerm = new TreeMap<Long, M>();
@@ -109,8 +111,8 @@ public class Members<M extends ServerProcess> {
     }
 
     /**
-     * Runs steps that assume a stable leader. A machine that stalls causes elections, so steps that fail during an election
-     * run again, at most three times in all.
+     * Runs steps that assume a stable leader. A machine that stalls causes elections, so steps that fail during an
+     * election run again, at most three times in all.
      */
     public void inOneTerm(Runnable steps) {
         for (int i = 1; ; i++) {

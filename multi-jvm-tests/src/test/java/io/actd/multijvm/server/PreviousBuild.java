@@ -16,9 +16,7 @@ public final class PreviousBuild {
 
     /** The folder of the build; skips the test if this clone does not have the commit. */
     public static synchronized Path home() {
-        if (home == null) {
-            home = build();
-        }
+        if (home == null) home = build();
         return home;
     }
 
@@ -31,9 +29,7 @@ public final class PreviousBuild {
             int status = script.waitFor();
             Assumptions.assumeTrue(
                     status != NO_SUCH_COMMIT, "this clone lacks the previous release: git fetch --unshallow");
-            if (status != 0) {
-                throw new IllegalStateException("scripts/build-previous-version exited with " + status);
-            }
+            if (status != 0) throw new IllegalStateException("scripts/build-previous-version exited with " + status);
             return Path.of(printed.strip());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

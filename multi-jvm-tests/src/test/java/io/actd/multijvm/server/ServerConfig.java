@@ -14,7 +14,8 @@ import org.junit.jupiter.api.condition.OS;
 /**
  * The flags of one server; addresses and directory stay the same over restarts.
  *
- * @param initialCluster value of the flag {@code --initial-cluster}; empty for a cluster of one, or with managed membership
+ * @param initialCluster value of the flag {@code --initial-cluster}; empty for a cluster of one, or with managed
+ *     membership
  * @param launcher words before the command, such as {@code nice}
  */
 public record ServerConfig(
@@ -51,7 +52,10 @@ public record ServerConfig(
         return new ServerConfig(target, "default", "", dataDir, address, List.of(extraFlags), Map.of(), List.of());
     }
 
-    /** The same servers, each with an {@code --initial-cluster} that names them all. These flags replace their extra flags. */
+    /**
+     * The same servers, each with an {@code --initial-cluster} that names them all. These flags replace their extra
+     * flags.
+     */
     public static List<ServerConfig> cluster(List<ServerConfig> members, String... flags) {
         String cluster = members.stream()
                 .map(member -> member.name() + "=" + member.peerUrl())

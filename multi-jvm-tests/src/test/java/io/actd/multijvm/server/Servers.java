@@ -20,8 +20,8 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 /**
  * Owns the servers of a test (as an instance field) or of a test class (as a static field).
  *
- * <p>At the end of the test or class it kills every process and removes every directory. When a test fails, it copies the last
- * logs to {@code target/e2e-logs} or the folder given with {@code -Dkept.logs}, and prints where they are.
+ * <p>At the end of the test or class it kills every process and removes every directory. When a test fails, it copies
+ * the last logs to {@code target/e2e-logs} or the folder given with {@code -Dkept.logs}, and prints where they are.
  */
 public final class Servers
         implements BeforeAllCallback, AfterEachCallback, AfterAllCallback, TestExecutionExceptionHandler {
@@ -85,9 +85,7 @@ public final class Servers
 
     @Override
     public void afterEach(ExtensionContext context) {
-        if (!perClass) {
-            closeAll();
-        }
+        if (!perClass) closeAll();
     }
 
     @Override
@@ -131,9 +129,7 @@ public final class Servers
     /** Removes a directory and everything in it. */
     public static void delete(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.deleteIfExists(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -24,9 +24,7 @@ public record WalFile(Path path, List<Record> records) {
     /** The only segment of a small member. */
     public static WalFile readOnlySegment(Path walDir) {
         List<Path> segments = segments(walDir);
-        if (segments.size() != 1) {
-            throw new AssertionError("segments: " + segments);
-        }
+        if (segments.size() != 1) throw new AssertionError("segments: " + segments);
         return read(segments.get(0));
     }
 
@@ -56,9 +54,7 @@ public record WalFile(Path path, List<Record> records) {
                 in.readFully(word);
                 long length =
                         ByteBuffer.wrap(word).order(ByteOrder.LITTLE_ENDIAN).getLong();
-                if (length == 0) {
-                    break;
-                }
+                if (length == 0) break;
                 int data = (int) (length & 0x00ff_ffff_ffff_ffffL);
                 int pad = length < 0 ? (int) (length >>> 56) & 7 : 0;
                 byte[] bytes = new byte[data];

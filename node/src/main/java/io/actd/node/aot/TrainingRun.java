@@ -20,12 +20,15 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link TrainingWorkload} against a member process. Its JVM records loaded classes and method profiles (JEP 515) in an AOT
- * cache, which shortens startup and warm-up. The member is in turn leader and follower of two members that run in this JVM, and
- * finally runs alone.
+ * Runs a {@link TrainingWorkload} against a member process. Its JVM records loaded classes and method profiles (JEP
+ * 515) in an AOT cache, which shortens startup and warm-up. The member is in turn leader and follower of two members
+ * that run in this JVM, and finally runs alone.
  */
 public final class TrainingRun {
-    /** The least duration of the workload. {@code ./check} sets 0, because its short-lived members need no method profiles. */
+    /**
+     * The least duration of the workload. {@code ./check} sets 0, because its short-lived members need no method
+     * profiles.
+     */
     private static final Duration DURATION =
             Duration.ofSeconds(Long.parseLong(System.getenv().getOrDefault("ACTD_TRAINING_SECONDS", "20")));
 
@@ -106,10 +109,11 @@ public final class TrainingRun {
         for (var member : members) {
             var status = status(member);
             if (status.getLeader() != id
-                    && status.getLeader() == status.getHeader().getMemberId())
+                    && status.getLeader() == status.getHeader().getMemberId()) {
                 member.call(
                         MaintenanceGrpc.getMoveLeaderMethod(),
                         MoveLeaderRequest.newBuilder().setTargetID(id).build());
+            }
         }
     }
 

@@ -28,8 +28,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a Kubernetes API server and of clients with small values. Each short round has all kinds, because the JVM stops
- * profiling a method once it is optimized, and discards its code when a request takes a branch that the profile lacks.
+ * The requests of a Kubernetes API server and of clients with small values. Each short round has all kinds, because the
+ * JVM stops profiling a method once it is optimized, and discards its code when a request takes a branch that the
+ * profile lacks.
  */
 final class TrainingWorkload {
     private static final int KEYS = 256;

@@ -158,8 +158,9 @@ public final class ConfigValidator {
 
     private static void checkCipherSuites(List<String> suites, String maxVersion) throws ConfigException {
         for (var suite : suites) {
-            if (!CipherSuites.isKnown(suite))
+            if (!CipherSuites.isKnown(suite)) {
                 throw new ConfigException("unexpected TLS cipher suite \"" + suite + "\"");
+            }
             if (CipherSuites.find(suite).isEmpty()) {
                 log.atWarn()
                         .addKeyValue("cipher-suite", suite)
@@ -168,8 +169,9 @@ public final class ConfigValidator {
         }
         if (suites.isEmpty() || !CipherSuites.usableWithTls12(suites).isEmpty()) return;
         var problem = "--cipher-suites names no TLS 1.2 suite that this JVM supports";
-        if (maxVersion.equals("TLS1.2"))
+        if (maxVersion.equals("TLS1.2")) {
             throw new ConfigException(problem + ", and --tls-max-version excludes TLS 1.3");
+        }
         log.warn("{}; only TLS 1.3 is enabled", problem);
     }
 
@@ -259,8 +261,9 @@ public final class ConfigValidator {
             throw new ConfigException(
                     "enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint");
         }
-        if (checkpoint && !persist)
+        if (checkpoint && !persist) {
             log.warn("LeaseCheckpointPersist=false has no effect: checkpoints are always persisted");
+        }
     }
 
     /**
@@ -297,10 +300,12 @@ public final class ConfigValidator {
             }
         }
         for (var url : settings.urls("listen-management-urls")) {
-            if (url.secure())
+            if (url.secure()) {
                 throw new ConfigException("--listen-management-urls " + url + ": TLS is not supported yet");
-            if (url.unix())
+            }
+            if (url.unix()) {
                 throw new ConfigException("--listen-management-urls " + url + ": unix sockets are not supported yet");
+            }
         }
     }
 
@@ -310,14 +315,14 @@ public final class ConfigValidator {
             if (settings.isSet("cert-file") || settings.isSet("key-file")) {
                 log.atWarn()
                         .addKeyValue("client-url", url.text())
-                        .log(
-                                "scheme is http or unix while key and cert files are present; ignoring key and cert files");
+                        .log("scheme is http or unix while key and cert files are"
+                                + " present; ignoring key and cert files");
             }
             if (settings.bool("client-cert-auth")) {
                 log.atWarn()
                         .addKeyValue("client-url", url.text())
-                        .log(
-                                "scheme is http or unix while --client-cert-auth is enabled; ignoring client cert auth for this URL");
+                        .log("scheme is http or unix while --client-cert-auth is enabled;"
+                                + " ignoring client cert auth for this URL");
             }
         }
     }

@@ -30,8 +30,9 @@ public record InitialCluster(Map<String, List<Url>> urlsByName) {
      */
     public static void check(NodeConfig config) throws ConfigException {
         var cluster = new InitialCluster(config.bootstrap().initialCluster());
-        if (cluster.urlsByName.isEmpty())
+        if (cluster.urlsByName.isEmpty()) {
             throw new ConfigException("initial cluster unset and no discovery endpoints found");
+        }
         var own = cluster.checkedUrlsOf(config.name());
         // A joining member's URLs are those it was added with, whatever it advertises now.
         if (!config.bootstrap().existing()) checkAdvertised(config, own);
@@ -44,11 +45,13 @@ public record InitialCluster(Map<String, List<Url>> urlsByName) {
      */
     public List<Url> checkedUrlsOf(String name) throws ConfigException {
         var own = urlsByName.get(name);
-        if (own == null)
+        if (own == null) {
             throw new ConfigException("couldn't find local name \"" + name + "\" in the initial cluster configuration");
+        }
         var all = urlsByName.values().stream().flatMap(List::stream).toList();
-        if (new HashSet<>(all).size() < all.size())
+        if (new HashSet<>(all).size() < all.size()) {
             throw new ConfigException("initial cluster " + this + " has duplicate url");
+        }
         return own;
     }
 
@@ -105,7 +108,10 @@ public record InitialCluster(Map<String, List<Url>> urlsByName) {
                 .toList();
     }
 
-    /** Returns the input of the start protocol, without checking the flags. All initial members compute the same IDs (spec OP-38). */
+    /**
+     * Returns the input of the start protocol, without checking the flags. All initial members compute the same IDs
+     * (spec OP-38).
+     */
     public static StartFlags startFlags(NodeConfig config) {
         var bootstrap = config.bootstrap();
         MembershipMode mode = bootstrap.autoJoin().isPresent()

@@ -24,9 +24,11 @@ import java.util.Optional;
 /**
  * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
  *
- * @param member the settings of Raft and the store, without the IDs, which {@link #restarted} or the start protocol adds
+ * @param member the settings of Raft and the store, without the IDs, which {@link #restarted} or the start protocol
+ *     adds
  * @param flags the values of all flags
- * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new store
+ * @param backend the storage engine; if empty, the engine that created the store, or the best available one for a new
+ *     store
  */
 public record NodeConfig(
         String name,
@@ -107,7 +109,10 @@ public record NodeConfig(
         return new NodeConfig(name, urls, updated, member, backend, security, observability, flags);
     }
 
-    /** Returns the settings of a member with a WAL. It takes its IDs from there, and ignores the initial-* flags (spec OP-32, OP-37). */
+    /**
+     * Returns the settings of a member with a WAL. It takes its IDs from there, and ignores the initial-* flags (spec
+     * OP-32, OP-37).
+     */
     public MemberConfig restarted(long memberId, long clusterId) {
         var start = bootstrap.forceNew() ? MemberConfig.Start.FORCE_NEW_CLUSTER : MemberConfig.Start.BOOTSTRAP;
         return member.withIdentity(self(memberId), clusterId, start, List.of());

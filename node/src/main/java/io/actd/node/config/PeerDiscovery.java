@@ -15,9 +15,9 @@ public final class PeerDiscovery {
     private PeerDiscovery() {}
 
     /**
-     * Returns at most 256 addresses for {@link TcpNetwork#ask}. A host that starts with an underscore names SRV records, and any
-     * other stands for all its addresses. A URL that does not resolve is returned as it is, so that dialing it reports the error.
-     * Blocks on DNS.
+     * Returns at most 256 addresses for {@link TcpNetwork#ask}. A host that starts with an underscore names SRV
+     * records, and any other stands for all its addresses. A URL that does not resolve is returned as it is, so that
+     * dialing it reports the error. Blocks on DNS.
      */
     public static List<String> resolve(List<Url> urls) {
         return urls.stream()
@@ -31,8 +31,9 @@ public final class PeerDiscovery {
     private static Stream<String> resolve(Url url) {
         if (url.unix()) return Stream.of(url.text());
         try {
-            if (url.host().startsWith("_"))
+            if (url.host().startsWith("_")) {
                 return SrvRecords.urls(url.host(), url.scheme()).stream().map(Url::text);
+            }
             var addresses = InetAddress.getAllByName(url.host());
             return addresses.length == 1
                     ? Stream.of(url.text())

@@ -63,9 +63,7 @@ public final class SrvRecords {
                 failures.add(queryName + ": " + e.getMessage());
             }
         }
-        if (urls.isEmpty()) {
-            throw new ConfigException("error querying DNS SRV records: " + String.join("; ", failures));
-        }
+        if (urls.isEmpty()) throw new ConfigException("error querying DNS SRV records: " + String.join("; ", failures));
         return urls;
     }
 

@@ -140,15 +140,19 @@ public final class Discovery {
         }
     }
 
-    /** Retries with exponential backoff until the discovery cluster responds. Each attempt logs in, so no token can expire. */
+    /**
+     * Retries with exponential backoff until the discovery cluster responds. Each attempt logs in, so no token can
+     * expire.
+     */
     private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws DiscoveryException, InterruptedException {
         for (long pause = 1000; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
             try (var client = new RpcClient(settings)) {
                 return client.call(method, request);
             } catch (RpcException | RpcClient.AuthenticationException e) {
                 var failure = e instanceof RpcException ? e : e.getCause();
-                if (!(failure instanceof RpcException rpc && rpc.isUnanswered()))
+                if (!(failure instanceof RpcException rpc && rpc.isUnanswered())) {
                     throw new DiscoveryException("discovery: " + e.getMessage(), e);
+                }
                 settings = settings.rotated();
                 // The client's advice names the flags of actdctl, such as --cacert.
                 var error = rpc.text().replace(" --", " --discovery-");

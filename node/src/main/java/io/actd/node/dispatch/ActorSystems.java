@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates actor systems that leave no thread running if their creation fails.
  *
- * <p>Pekko does not clean up after a {@link LinkageError}, the usual result of a wrong class path, and the caller gets no system
- * that it could terminate. The scheduler is the first part that Pekko creates and the last that it closes, so it serves as the
- * handle. {@code pekko.scheduler.implementation} must name {@link ExecutorScheduler}.
+ * <p>Pekko does not clean up after a {@link LinkageError}, the usual result of a wrong class path, and the caller gets
+ * no system that it could terminate. The scheduler is the first part that Pekko creates and the last that it closes, so
+ * it serves as the handle. {@code pekko.scheduler.implementation} must name {@link ExecutorScheduler}.
  */
 public final class ActorSystems {
     private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(10);

@@ -21,8 +21,8 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * A Pekko scheduler on the JDK's scheduled executor, whose thread sleeps until the next task is due. Pekko's default scheduler wakes up
- * every 10 ms, also in an idle member (ADR 10). Thread-safe.
+ * A Pekko scheduler on the JDK's scheduled executor, whose thread sleeps until the next task is due. Pekko's default
+ * scheduler wakes up every 10 ms, also in an idle member (ADR 10). Thread-safe.
  */
 public final class ExecutorScheduler extends AbstractScheduler implements Closeable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -35,7 +35,9 @@ public final class ExecutorScheduler extends AbstractScheduler implements Closea
 
     private final ScheduledThreadPoolExecutor executor;
 
-    /** The waiting tasks that must run even if the scheduler is closed first. With these, Pekko stops its dispatchers. */
+    /**
+     * The waiting tasks that must run even if the scheduler is closed first. With these, Pekko stops its dispatchers.
+     */
     private final Set<Runnable> runOnClose = ConcurrentHashMap.newKeySet();
 
     /** Starts the scheduler's thread. Pekko calls this constructor by reflection. */
@@ -87,7 +89,9 @@ public final class ExecutorScheduler extends AbstractScheduler implements Closea
     public void close() {
         executor.shutdownNow();
         var unused = Uninterruptibles.awaitTerminationUninterruptibly(executor, CLOSE_TIMEOUT);
-        for (var task : Set.copyOf(runOnClose)) if (runOnClose.remove(task)) task.run();
+        for (var task : Set.copyOf(runOnClose)) {
+            if (runOnClose.remove(task)) task.run();
+        }
         closed.complete(true);
     }
 

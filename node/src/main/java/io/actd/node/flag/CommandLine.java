@@ -22,23 +22,19 @@ public final class CommandLine {
         while (i < args.size()) {
             var arg = args.get(i++);
             if (arg.equals("--")) break;
-            if (!arg.startsWith("-") || arg.equals("-"))
+            if (!arg.startsWith("-") || arg.equals("-")) {
                 throw new ConfigException("\"" + arg + "\" is not a valid flag");
+            }
             var body = arg.substring(arg.startsWith("--") ? 2 : 1);
             var equals = body.indexOf('=');
             var name = equals < 0 ? body : body.substring(0, equals);
             if (name.isEmpty() || name.startsWith("-")) throw new UsageException("bad flag syntax: " + arg);
             var named = table.find(name).orElseThrow(() -> undefined(table, name));
             String value;
-            if (equals >= 0) {
-                value = body.substring(equals + 1);
-            } else if (named.type().isBool()) {
-                value = "true";
-            } else if (i < args.size()) {
-                value = args.get(i++);
-            } else {
-                throw new UsageException("flag needs an argument: -" + name);
-            }
+            if (equals >= 0) value = body.substring(equals + 1);
+            else if (named.type().isBool()) value = "true";
+            else if (i < args.size()) value = args.get(i++);
+            else throw new UsageException("flag needs an argument: -" + name);
             set(settings, named, value);
         }
         if (i < args.size()) throw new ConfigException("\"" + args.get(i) + "\" is not a valid flag");

@@ -35,7 +35,9 @@ public final class EnvironmentVariables {
             var variable = entry.getKey();
             if (!variable.startsWith(PREFIX)
                     || KNOWN.contains(variable)
-                    || entry.getValue().isEmpty()) continue;
+                    || entry.getValue().isEmpty()) {
+                continue;
+            }
             var named = byVariable.get(variable);
             if (named == null || variable.equals("ETCD_VERSION") || variable.equals("ETCD_HELP")) {
                 var warning = log.atWarn()

@@ -68,9 +68,7 @@ public enum FeatureGate {
         for (var gate : values()) {
             states.put(gate, named.getOrDefault(gate, stages.getOrDefault(gate.stage, gate.defaultValue)));
         }
-        if (!named.containsKey(LeaseCheckpointPersist)) {
-            states.put(LeaseCheckpointPersist, states.get(LeaseCheckpoint));
-        }
+        if (!named.containsKey(LeaseCheckpointPersist)) states.put(LeaseCheckpointPersist, states.get(LeaseCheckpoint));
         return states;
     }
 }

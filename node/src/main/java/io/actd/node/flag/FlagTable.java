@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** All flags, loaded from {@code flags.table}, whose header explains the notation. Immutable. */
 public final class FlagTable {
     /**
-     * A name on the command line, without dashes. A deprecated name may have no successor, and then no effect (spec OP-9).
+     * A name on the command line, without dashes. A deprecated name may have no successor, and then no effect (spec
+     * OP-9).
      *
      * @param flag the current name of the flag that it sets
      * @param gate the feature gate that it sets instead
@@ -87,8 +88,9 @@ public final class FlagTable {
         var old = line.substring(0, arrow).trim();
         var target = line.substring(arrow + 2).trim();
         if (target.equals("none")) return new Name(old, FlagType.of("string"), null, null);
-        if (target.startsWith("gate "))
+        if (target.startsWith("gate ")) {
             return new Name(old, FlagType.of("bool"), null, FeatureGate.valueOf(target.substring(5)));
+        }
         return new Name(old, get(target).type(), target, null);
     }
 

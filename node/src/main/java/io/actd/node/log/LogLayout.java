@@ -105,8 +105,9 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
             var frame = WALKER.walk(frames -> frames.limit(MAX_FRAMES)
                     .filter(f -> f.getClassName().startsWith(loggerName))
                     .findFirst());
-            if (frame.isPresent())
+            if (frame.isPresent()) {
                 return prefix + frame.get().getFileName() + ":" + frame.get().getLineNumber();
+            }
         }
         return prefix + loggerName.substring(dot + 1);
     }

@@ -13,9 +13,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An output of the log that never blocks its callers. Each write is one line, which a dedicated thread passes on. If the
- * destination is blocked, too slow or failing, lines are dropped and counted, and a notice takes their place. The oldest lines
- * are dropped first, so that the reason for an exit is kept. Thread-safe.
+ * An output of the log that never blocks its callers. Each write is one line, which a dedicated thread passes on. If
+ * the destination is blocked, too slow or failing, lines are dropped and counted, and a notice takes their place. The
+ * oldest lines are dropped first, so that the reason for an exit is kept. Thread-safe.
  *
  * <p>Logback's {@code AsyncAppender} limits events instead of bytes, does not count what it drops, and does not cover
  * {@code System.err}.

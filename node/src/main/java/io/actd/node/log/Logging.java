@@ -40,8 +40,8 @@ public final class Logging {
     private Logging() {}
 
     /**
-     * Makes {@code System.out} and {@code System.err} non-blocking too, because libraries and the handler of uncaught exceptions
-     * print to them, and lets {@code System.exit} call {@link #close}.
+     * Makes {@code System.out} and {@code System.err} non-blocking too, because libraries and the handler of uncaught
+     * exceptions print to them, and lets {@code System.exit} call {@link #close}.
      */
     public static void redirectStandardStreams() {
         System.setOut(new PrintStream(keptOpen(STDOUT), false, StandardCharsets.UTF_8));
@@ -54,7 +54,10 @@ public final class Logging {
         outputs().forEach(LogOutput::awaitWritten);
     }
 
-    /** Writes the last lines before the process exits, waiting for at most two seconds for each output. Later lines are dropped. */
+    /**
+     * Writes the last lines before the process exits, waiting for at most two seconds for each output. Later lines are
+     * dropped.
+     */
     public static void close() {
         outputs().forEach(LogOutput::close);
     }
@@ -63,7 +66,10 @@ public final class Logging {
         return Stream.concat(Stream.of(STDERR, STDOUT), files.stream());
     }
 
-    /** Installs settings that write to stderr; call it before anything is logged. {@link #configure} later applies the flags. */
+    /**
+     * Installs settings that write to stderr; call it before anything is logged. {@link #configure} later applies the
+     * flags.
+     */
     public static void initialize(LogSettings settings) {
         try {
             configure(settings);

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Formats the log for a person at a terminal. It shows warnings and errors. Of the other events, it shows only those that
- * say where the member serves, or what it is waiting for. They have a {@link TerminalText}.
+ * Formats the log for a person at a terminal. It shows warnings and errors. Of the other events, it shows only those
+ * that say where the member serves, or what it is waiting for. They have a {@link TerminalText}.
  */
 final class TerminalLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME =

@@ -238,8 +238,9 @@ final class ApiMeters extends Meters implements ApiMetrics {
             if (times != null) times.observe(nanosToSeconds(nanos));
             var requestTimes = code == 0 ? successTimes : failureTimes;
             if (requestTimes != null) requestTimes.observe(nanosToSeconds(nanos));
-            if (!unaryName.isEmpty() && nanos > slowUnary.toNanos() && slowCallWarnings.tryAcquire())
+            if (!unaryName.isEmpty() && nanos > slowUnary.toNanos() && slowCallWarnings.tryAcquire()) {
                 logSlow(code, nanos);
+            }
         }
 
         @Override

@@ -50,7 +50,8 @@ record MemberGauges(MetricRegistry registry, MemberApi member) {
     private void registerMembershipGauges() {
         registry.gauge(
                 "actd_out_of_service",
-                "Whether this member is not ready because it is corrupt or degraded, installs a large snapshot, or is out of space.",
+                "Whether this member is not ready because it is corrupt or degraded,"
+                        + " installs a large snapshot, or is out of space.",
                 () -> member.serviceStatus().fitness().whyNotReady() != null ? 1 : 0);
         registry.gauge(
                 "actd_store_damaged_records",

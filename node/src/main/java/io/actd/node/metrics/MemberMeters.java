@@ -114,8 +114,9 @@ public final class MemberMeters extends Meters implements MemberMetrics {
         super(registry);
         this.tracing = tracing;
         this.slowApply = slowApply;
-        for (var counter : MemberCounter.values())
+        for (var counter : MemberCounter.values()) {
             counters.put(counter, registry.counter(counter.metric, counter.help));
+        }
         for (var op : OPS) applied.put(op, apply.with("v3", op, "true"));
         registry.gauge(
                 "etcd_disk_defrag_inflight",
@@ -190,12 +191,15 @@ public final class MemberMeters extends Meters implements MemberMetrics {
 
     @Override
     public void onEvent(MemberEvent event) {
-        if (event instanceof MemberEvent.LeaderChanged(var status) && status.hasLeader())
+        if (event instanceof MemberEvent.LeaderChanged(var status) && status.hasLeader()) {
             count(MemberCounter.LEADER_CHANGES, 1);
-        if (event instanceof MemberEvent.RecordsRepaired repaired)
+        }
+        if (event instanceof MemberEvent.RecordsRepaired repaired) {
             count(MemberCounter.RECORDS_REPAIRED, repaired.count());
-        if (event instanceof MemberEvent.SnapshotInstalled(var wasCorrupt) && wasCorrupt)
+        }
+        if (event instanceof MemberEvent.SnapshotInstalled(var wasCorrupt) && wasCorrupt) {
             count(MemberCounter.STORES_REPLACED, 1);
+        }
     }
 
     @Override

@@ -66,13 +66,16 @@ public record NodeMetrics(
         if (tracing != null) tracing.close();
     }
 
-    /** Registers the gauges of the member's state and of its queues. Call it once, before {@code /metrics} is served. */
+    /**
+     * Registers the gauges of the member's state and of its queues. Call it once, before {@code /metrics} is served.
+     */
     public void bind(NodeConfig config, MemberApi running, RequestProcessor processor) {
         new MemberGauges(registry, running).register(config);
         new StateGauges(registry).register(running);
         registry.gauges("actd_scheduler_waiting", "Tasks that wait for their turn.", List.of("class"), series -> {
-            for (var priority : Priority.values())
+            for (var priority : Priority.values()) {
                 series.call(processor.scheduler().waiting(priority), ApiMeters.label(priority));
+            }
         });
     }
 }

@@ -16,7 +16,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The metrics whose series follow the state of a running member, read at each scrape (spec operations.md §8.1, §8.3, §8.4). */
+/**
+ * The metrics whose series follow the state of a running member, read at each scrape (spec operations.md §8.1, §8.3,
+ * §8.4).
+ */
 record StateGauges(MetricRegistry registry) {
     void register(MemberApi member) {
         indicator(
@@ -41,8 +44,9 @@ record StateGauges(MetricRegistry registry) {
             var now = current.get().limit(MetricFamily.MAX_SERIES).collect(Collectors.toSet());
             if (seen.size() > MetricFamily.MAX_SERIES) seen.retainAll(now); // clients choose the member IDs of alarms
             seen.addAll(now);
-            for (var values : Set.copyOf(seen))
+            for (var values : Set.copyOf(seen)) {
                 series.call(now.contains(values) ? 1 : 0, values.toArray(String[]::new));
+            }
         });
     }
 
@@ -56,8 +60,9 @@ record StateGauges(MetricRegistry registry) {
         LongPredicate isMember = id -> member.state().members().find(id) != null;
         Set<Long> seen = ConcurrentHashMap.newKeySet();
         Supplier<Set<Long>> peers = () -> {
-            for (var other : member.state().members().all())
+            for (var other : member.state().members().all()) {
                 if (other.getID() != member.memberId()) seen.add(other.getID());
+            }
             return seen;
         };
         registry.gauges("etcd_network_known_peers", "Whether the peer is a member of the cluster.", labels, series -> {
@@ -65,12 +70,14 @@ record StateGauges(MetricRegistry registry) {
             for (long id : peers.get()) series.call(isMember.test(id) ? 1 : 0, local, hex(id));
         });
         registry.gauges("etcd_network_active_peers", "Whether the peer is connected.", labels, series -> {
-            for (long id : peers.get())
+            for (long id : peers.get()) {
                 series.call(isMember.test(id) && member.connections().isConnected(id) ? 1 : 0, local, hex(id));
+            }
         });
         registry.counters("etcd_network_disconnected_peers_total", "Disconnections of the peer.", labels, series -> {
-            for (long id : peers.get())
+            for (long id : peers.get()) {
                 series.call((double) member.connections().disconnects(id), local, hex(id));
+            }
         });
     }
 
@@ -78,12 +85,14 @@ record StateGauges(MetricRegistry registry) {
     void registerMemory(MemoryBudgets memory) {
         var labels = List.of("holder");
         registry.gauges("actd_memory_held_bytes", "Bytes currently charged to the memory budget.", labels, series -> {
-            for (var budget : Budget.values())
+            for (var budget : Budget.values()) {
                 series.call((double) memory.of(budget).usedBytes(), budget.label());
+            }
         });
         registry.gauges("actd_memory_limit_bytes", "Limit of the memory budget in bytes.", labels, series -> {
-            for (var budget : Budget.values())
+            for (var budget : Budget.values()) {
                 series.call((double) memory.of(budget).limitBytes(), budget.label());
+            }
         });
     }
 }

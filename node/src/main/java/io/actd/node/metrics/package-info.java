@@ -1,4 +1,6 @@
-/** The metrics of a member, under etcd's names (spec operations.md §8), kept and encoded by the Prometheus Java client. */
+/**
+ * The metrics of a member, under etcd's names (spec operations.md §8), kept and encoded by the Prometheus Java client.
+ */
 @NullMarked
 package io.actd.node.metrics;
 

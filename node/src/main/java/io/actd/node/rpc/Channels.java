@@ -37,7 +37,8 @@ public final class Channels {
     /**
      * Returns a channel that is connected.
      *
-     * @throws IOException if the first attempt to connect fails or times out; an {@link EOFException} if the server has closed it
+     * @throws IOException if the first attempt to connect fails or times out; an {@link EOFException} if the server has
+     *     closed it
      */
     static ManagedChannel connect(URI endpoint, TlsOptions tls, long timeoutNanos)
             throws IOException, InterruptedException {
@@ -80,8 +81,9 @@ public final class Channels {
      * @throws UnknownHostException if the host has no address
      */
     public static SocketAddress address(URI endpoint) throws UnknownHostException {
-        if ("unix".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme()))
+        if ("unix".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme())) {
             return UnixDomainSocketAddress.of(endpoint.getSchemeSpecificPart().replaceFirst("^//", ""));
+        }
         var address = new InetSocketAddress(endpoint.getHost(), endpoint.getPort());
         if (address.isUnresolved()) throw new UnknownHostException("unknown host");
         return address;

@@ -250,8 +250,9 @@ public final class RpcClient implements AutoCloseable {
                 var result = fallback.apply(endpoint);
                 if (result.isPresent()) return result;
             }
-            if (!retryable || System.nanoTime() + RETRY_DELAY_MILLIS * 1_000_000 - deadline > 0)
+            if (!retryable || System.nanoTime() + RETRY_DELAY_MILLIS * 1_000_000 - deadline > 0) {
                 throw new RpcException(RpcException.UNAVAILABLE, reason);
+            }
             Thread.sleep(RETRY_DELAY_MILLIS);
         }
     }

@@ -50,8 +50,9 @@ public final class RpcException extends RuntimeException {
 
     private static String advice(Throwable cause) {
         var text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
-        if (cause instanceof ConnectException)
+        if (cause instanceof ConnectException) {
             return "connection refused; is the server running, and is --endpoints right?";
+        }
         return TLS_ERRORS.explain(cause).orElse(text);
     }
 
@@ -69,7 +70,9 @@ public final class RpcException extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
-    /** Returns whether the server has responded with this error. etcd's protocol identifies an error only by its text. */
+    /**
+     * Returns whether the server has responded with this error. etcd's protocol identifies an error only by its text.
+     */
     public boolean is(EtcdError error) {
         return text().equals(error.text());
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking view of one gRPC call. Any thread may send while one thread receives. A call with a single request is sent again if
- * it gets a {@link Pushback} before its first response.
+ * A blocking view of one gRPC call. Any thread may send while one thread receives. A call with a single request is sent
+ * again if it gets a {@link Pushback} before its first response.
  */
 public final class RpcStream<Q, R> implements AutoCloseable {
     /** A response, or the status of the call, which may be OK. */

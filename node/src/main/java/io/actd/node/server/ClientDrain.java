@@ -43,8 +43,9 @@ record ClientDrain(ActorSystem<?> system, MemberApi member, ApiServer api, List<
     private CompletionStage<Done> awaitCalls(CompletableFuture<Void> portsClosed, long startNanos) {
         var timeout = member.status().hasLeader() ? TIMEOUT : TIMEOUT_WITHOUT_LEADER;
         if ((portsClosed.isDone() && member.pendingProposals() == 0)
-                || System.nanoTime() - startNanos > timeout.toNanos())
+                || System.nanoTime() - startNanos > timeout.toNanos()) {
             return CompletableFuture.completedFuture(Done.getInstance());
+        }
         return Patterns.after(POLL_INTERVAL, system, () -> awaitCalls(portsClosed, startNanos));
     }
 

@@ -39,8 +39,9 @@ final class ClientWriteDetector {
     }
 
     private static boolean storesNothing(Entry entry) {
-        if (entry.type() != Entry.Type.NORMAL)
+        if (entry.type() != Entry.Type.NORMAL) {
             return ConfChanges.isAutomatic(entry.payload().bytes());
+        }
         if (entry.payload().bytes().length == 0) return true; // a new leader's entry
         try {
             var request = InternalRaftRequest.parseFrom(entry.payload().bytes());

@@ -62,14 +62,13 @@ final class DataDir {
         }
     }
 
-    /** Durably creates the directory with mode 0700 if it is missing. Warns about wider permissions and unknown files. */
+    /**
+     * Durably creates the directory with mode 0700 if it is missing. Warns about wider permissions and unknown files.
+     */
     static void prepare(Path dataDir) throws StartupException {
         try {
-            if (Files.isDirectory(dataDir)) {
-                inspect(dataDir);
-            } else {
-                new SystemDisk().createDirectories(dataDir);
-            }
+            if (Files.isDirectory(dataDir)) inspect(dataDir);
+            else new SystemDisk().createDirectories(dataDir);
         } catch (IOException e) {
             throw new StartupException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
         }
@@ -148,10 +147,11 @@ final class DataDir {
         // A restore numbers the entries from the start, so the old WAL may seem to continue the new store.
         var expected = DiskIdentity.read(disk, config.dataDir().resolve("member/wal"));
         var actual = DiskIdentity.read(disk, config.walDir());
-        if (expected != null && (actual == null || actual.disk() != expected.disk()))
+        if (expected != null && (actual == null || actual.disk() != expected.disk())) {
             throw new ConfigException(
                     "--wal-dir " + config.walDir() + " does not belong to the restored directory " + config.dataDir()
                             + ": use the WAL that actdutl created with it, and the disk.json beside that WAL");
+        }
     }
 
     /**

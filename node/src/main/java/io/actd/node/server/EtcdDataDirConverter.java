@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The new files are built in {@code member.part}, which is renamed to {@code member.new} once it is durable.
  *   <li>{@code member} is renamed to {@code member.etcd}. After a crash before this step the next start begins again;
  *       after it, the next start continues.
- *   <li>A WAL directory outside {@code member} is replaced likewise, and {@code member.new} is renamed to {@code member}.
+ *   <li>A WAL directory outside {@code member} is replaced likewise, and {@code member.new} is renamed to
+ *       {@code member}.
  * </ol>
  */
 final class EtcdDataDirConverter {
@@ -160,8 +161,9 @@ final class EtcdDataDirConverter {
                 etcd.read(bucket.name(), (key, value) -> {
                     records.put(bucket.bucket(), key, value);
                     progress.add(key.length + value.length);
-                    if (bucket.content() == NamedBucket.Content.DATA)
+                    if (bucket.content() == NamedBucket.Content.DATA) {
                         data.putBytes(key).putBytes(value);
+                    }
                 });
             }
             var applied = derived.finish(store);

@@ -104,7 +104,7 @@ final class Listeners {
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
     }
 
-    /** Opens the ports of Pekko Management, if any.  */
+    /** Opens the ports of Pekko Management, if any. */
     void openManagement(PekkoCluster cluster) throws StartupException {
         for (var url : config.urls().management()) {
             var server = Http.get(system).newServerAt(url.host(), url.portNumber());
@@ -174,8 +174,8 @@ final class Listeners {
     }
 
     /**
-     * Opens the client ports for all requests. Logs etcd's lines only afterwards, so a script that waits for them can connect
-     * immediately.
+     * Opens the client ports for all requests. Logs etcd's lines only afterwards, so a script that waits for them can
+     * connect immediately.
      */
     void openClients(ApiServer api) throws StartupException {
         var urls = config.urls();
@@ -203,8 +203,9 @@ final class Listeners {
         for (var shared : byAddress.values()) {
             var port = bind(shared, gate, binder);
             onOpened.accept(port);
-            for (var url : shared)
+            for (var url : shared) {
                 open.add(url.unix() ? url.text() : url.scheme() + "://" + url.authority(port.port()));
+            }
         }
         return open;
     }

@@ -10,8 +10,8 @@ import org.apache.pekko.management.cluster.javadsl.ClusterHttpManagementRoutes;
 import org.apache.pekko.management.javadsl.PekkoManagement;
 
 /**
- * The routes of Pekko Management. They run in the member's actor system, so the health checks respond while the system of Pekko Cluster
- * is recreated. Only {@code /cluster} then responds with 503.
+ * The routes of Pekko Management. They run in the member's actor system, so the health checks respond while the system
+ * of Pekko Cluster is recreated. Only {@code /cluster} then responds with 503.
  */
 final class ManagementRoutes {
     private ManagementRoutes() {}

@@ -30,8 +30,9 @@ record MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> e
         if (served && current != null) return current.handle(request);
         request.discardEntityBytes(SystemMaterializer.get(system).materializer());
         // A restart would not help a member that waits for its peers.
-        if (served && request.getUri().path().startsWith("/livez"))
+        if (served && request.getUri().path().startsWith("/livez")) {
             return CompletableFuture.completedFuture(HttpResponse.create().withEntity("ok\n"));
+        }
         return CompletableFuture.completedFuture(
                 served
                         ? HttpEndpoints.starting(waitReason.get())

@@ -20,7 +20,10 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A running member, for callers without an actor system. It runs the {@link NodeSupervisor} in a small system of its own. Thread-safe. */
+/**
+ * A running member, for callers without an actor system. It runs the {@link NodeSupervisor} in a small system of its
+ * own. Thread-safe.
+ */
 public final class Node {
     private record Stop() {}
 
@@ -43,7 +46,8 @@ public final class Node {
     /**
      * Starts a member and blocks until it serves clients.
      *
-     * @throws StartupException if it cannot be started, or the thread is interrupted; whatever was started is stopped again
+     * @throws StartupException if it cannot be started, or the thread is interrupted; whatever was started is stopped
+     *     again
      */
     public static Node start(NodeConfig config, Failpoints failpoints, HostProcess host) throws StartupException {
         var node = new Node(config, failpoints, host);
@@ -114,7 +118,9 @@ public final class Node {
         released.join();
     }
 
-    /** Completes when the member has stopped, for any reason, and has released its ports and files. Callbacks may block. */
+    /**
+     * Completes when the member has stopped, for any reason, and has released its ports and files. Callbacks may block.
+     */
     public CompletionStage<Void> terminated() {
         return terminated.minimalCompletionStage();
     }

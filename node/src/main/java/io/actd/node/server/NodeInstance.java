@@ -51,15 +51,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of a member, with its private actor system and its listeners. The {@link NodeSupervisor} calls the steps of the start in the order
- * of spec OP-30. Pekko's coordinated shutdown runs those of the stop: report not ready, transfer the leadership, drain the clients, close
- * the metrics ports, and stop the member. The methods block.
+ * One run of a member, with its private actor system and its listeners. The {@link NodeSupervisor} calls the steps of
+ * the start in the order of spec OP-30. Pekko's coordinated shutdown runs those of the stop: report not ready, transfer
+ * the leadership, drain the clients, close the metrics ports, and stop the member. The methods block.
  */
 final class NodeInstance {
     private static final Logger log = LoggerFactory.getLogger(NodeInstance.class);
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(60);
 
-    /** A member that has been without a leader for this many election timeouts opens its client ports for the status. */
+    /**
+     * A member that has been without a leader for this many election timeouts opens its client ports for the status.
+     */
     private static final int LEADERLESS_ELECTION_TIMEOUTS = 3;
 
     /** What exists once the member has opened its files. */
@@ -138,7 +140,10 @@ final class NodeInstance {
                 }));
     }
 
-    /** Opens the ports for health checks and peers, and starts the member. Its last report is always {@link Member.Exited}. */
+    /**
+     * Opens the ports for health checks and peers, and starts the member. Its last report is always
+     * {@link Member.Exited}.
+     */
     void start(Consumer<Member.Report> reports) throws StartupException {
         listeners.openMetrics(this::waitReason); // before anything slow, so that liveness probes pass
         addShutdownTask(CoordinatedShutdown.PhaseServiceStop(), listeners::closeMetrics);
@@ -192,8 +197,8 @@ final class NodeInstance {
     }
 
     /**
-     * Opens the client ports for the status if the member has been without a leader for so long that an operator may have to act. Returns
-     * true if it must be called again after a heartbeat interval.
+     * Opens the client ports for the status if the member has been without a leader for so long that an operator may
+     * have to act. Returns true if it must be called again after a heartbeat interval.
      */
     boolean checkLeader() throws StartupException {
         if (status.caughtUp()) return false;

@@ -37,11 +37,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor that owns a running member. Each of its incarnations has one {@link NodeInstance}. If the member has to reopen its files or to
- * join under a new ID, the actor throws, and Pekko's supervision restarts it. Stop the actor to stop the member gracefully.
+ * The actor that owns a running member. Each of its incarnations has one {@link NodeInstance}. If the member has to
+ * reopen its files or to join under a new ID, the actor throws, and Pekko's supervision restarts it. Stop the actor to
+ * stop the member gracefully.
  *
- * <p>It blocks, and must run on a dispatcher with at least two threads. On failure: restarted as {@code actd.supervision.reopen} and
- * {@code rejoin} say. Beyond their limits, its parent receives the exception.
+ * <p>It blocks, and must run on a dispatcher with at least two threads. On failure: restarted as
+ * {@code actd.supervision.reopen} and {@code rejoin} say. Beyond their limits, its parent receives the exception.
  */
 public final class NodeSupervisor {
     private static final Logger log = LoggerFactory.getLogger(NodeSupervisor.class);
@@ -163,8 +164,9 @@ public final class NodeSupervisor {
                 }
             } catch (Throwable e) {
                 // A member that exits terminates its actor system, which fails these steps. Its own cause follows.
-                if (instance.status().phase() != Phase.STOPPING)
+                if (instance.status().phase() != Phase.STOPPING) {
                     return end(NodeExit.FAILED, e instanceof IOException ? StartupException.because(e) : e);
+                }
             }
             return this;
         }
@@ -237,7 +239,9 @@ public final class NodeSupervisor {
             if (mode instanceof StartMode.Rejoin
                     || serving.isDone()
                     || !(cause instanceof StartupException failure)
-                    || !failure.isLogRollback()) return end(NodeExit.FAILED, cause);
+                    || !failure.isLogRollback()) {
+                return end(NodeExit.FAILED, cause);
+            }
             try {
                 StartPlan.checkMayReplaceDisk(config, failure);
             } catch (StartupException withAdvice) {

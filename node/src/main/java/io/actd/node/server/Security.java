@@ -74,8 +74,9 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
                     + " requires peer authentication: set --peer-secret-file (without the line \"none\"),"
                     + " or use only https peer and discovery URLs with --peer-cert-file and --peer-trusted-ca-file");
         }
-        if (file.isPresent() && !secret.isRequired())
+        if (file.isPresent() && !secret.isRequired()) {
             log.warn("--peer-secret-file has the line \"none\"; accepting peers without a secret");
+        }
         return secret;
     }
 
@@ -144,7 +145,9 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
                 member != null && !member.disk().incarnation().initialDisks().isEmpty();
         if (bootstrapped
                 && members.size() < 2
-                && config.bootstrap().initialCluster().size() < 2) return Set.of();
+                && config.bootstrap().initialCluster().size() < 2) {
+            return Set.of();
+        }
         for (var other : members) {
             for (var url : other.getPeerURLsList()) {
                 try {

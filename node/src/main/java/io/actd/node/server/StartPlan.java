@@ -94,7 +94,8 @@ record StartPlan(NodeConfig config, StartMode mode, Security security) {
         if (ClientWriteDetector.mayHaveWrites(disk, config.walDir())) {
             throw new StartupException(
                     "this member was started with an empty data directory and bootstrapped a cluster "
-                            + "that exists already. It has accepted writes that the existing cluster does not have, so it serves "
+                            + "that exists already. It has accepted writes that the"
+                            + " existing cluster does not have, so it serves "
                             + "no clients and keeps its data. To rejoin, move " + config.dataDir()
                             + (config.walDir().startsWith(config.dataDir()) ? "" : " and " + config.walDir())
                             + " aside and start this member "
@@ -103,7 +104,8 @@ record StartPlan(NodeConfig config, StartMode mode, Security security) {
                                     : "with --initial-cluster=" + existing.initialCluster()
                                             + " --initial-cluster-state=existing")
                             + ". To read the writes, start a member on the moved directory "
-                            + "with --force-new-cluster and other ports. To continue with this member's data instead, stop the others and start it "
+                            + "with --force-new-cluster and other ports. To continue with this"
+                            + " member's data instead, stop the others and start it "
                             + "once with --force-new-cluster");
         }
         try {

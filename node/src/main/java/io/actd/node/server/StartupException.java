@@ -22,8 +22,9 @@ public final class StartupException extends Exception {
 
     /** Returns whether the member cannot start because its disk has lost data. */
     boolean isLogRollback() {
-        for (Throwable cause = this; cause != null; cause = cause.getCause())
+        for (Throwable cause = this; cause != null; cause = cause.getCause()) {
             if (cause instanceof LogRollbackException) return true;
+        }
         return false;
     }
 
@@ -31,8 +32,10 @@ public final class StartupException extends Exception {
     StartupException withRestoreAdvice() {
         return new StartupException(
                 getMessage() + "; the files are damaged, or were copied while the member was writing. Move the data"
-                        + " directory aside. Then, if other members have the data, start this member with all of them in"
-                        + " --initial-cluster. Otherwise restore a backup with \"actdutl snapshot restore\", or a copy that"
+                        + " directory aside. Then, if other members have the data,"
+                        + " start this member with all of them in"
+                        + " --initial-cluster. Otherwise restore a backup with"
+                        + " \"actdutl snapshot restore\", or a copy that"
                         + " was taken while the member was stopped, or save the intact data with"
                         + " \"actdutl salvage --data-dir DIR --output-dir NEW_DIR\"",
                 this);

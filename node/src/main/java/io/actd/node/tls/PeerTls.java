@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * TLS between members. If client certificates are required, one that names hosts must name the address that the connection comes from, as
- * in etcd (spec OP-113), or the host of a member, which also works through a proxy or NAT. Thread-safe.
+ * TLS between members. If client certificates are required, one that names hosts must name the address that the
+ * connection comes from, as in etcd (spec OP-113), or the host of a member, which also works through a proxy or NAT.
+ * Thread-safe.
  */
 public final class PeerTls implements TlsProvider {
     private final Callable<TlsContext> opener;
@@ -109,7 +110,9 @@ public final class PeerTls implements TlsProvider {
     public void verifyServer(SSLSession session, String host) throws SSLException {
         if (isVerifiedByJdk(host)
                 || !context().verifiesServers()
-                || CertificateNames.of(certificate(session)).matches(host)) return;
+                || CertificateNames.of(certificate(session)).matches(host)) {
+            return;
+        }
         throw new SSLPeerUnverifiedException("the certificate is not valid for " + host);
     }
 
@@ -124,11 +127,14 @@ public final class PeerTls implements TlsProvider {
         if (names.isEmpty()
                 || hosts.isEmpty()
                 || covers(names, address)
-                || hosts.stream().anyMatch(names::matches)) return;
+                || hosts.stream().anyMatch(names::matches)) {
+            return;
+        }
         if (resolvesTo(names, address)) return;
         if (!names.addresses().isEmpty()
-                && hosts.stream().flatMap(host -> resolve(host).stream()).anyMatch(member -> covers(names, member)))
+                && hosts.stream().flatMap(host -> resolve(host).stream()).anyMatch(member -> covers(names, member))) {
             return;
+        }
         throw new SSLPeerUnverifiedException("the certificate of " + certificate.getSubjectX500Principal() + " is for "
                 + names.dns() + names.addresses() + ", which is neither " + address.getHostAddress()
                 + " nor the host of a member");

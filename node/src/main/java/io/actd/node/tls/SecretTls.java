@@ -26,10 +26,12 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * Mutual TLS that proves the {@link PeerSecret}. It is for Artery, whose only hook for authentication is its {@link SSLEngine}.
+ * Mutual TLS that proves the {@link PeerSecret}. It is for Artery, whose only hook for authentication is its
+ * {@link SSLEngine}.
  *
- * <p>Each process generates a key pair, and a certificate that contains the HMAC of the public key. Only a holder of the secret can
- * make such a certificate, and a copy is useless without the private key, which stays in memory. Thread-safe.
+ * <p>Each process generates a key pair, and a certificate that contains the HMAC of the public key. Only a holder of
+ * the secret can make such a certificate, and a copy is useless without the private key, which stays in memory.
+ * Thread-safe.
  */
 final class SecretTls {
     private final SSLContext context;
@@ -77,8 +79,9 @@ final class SecretTls {
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             var proof = SubjectKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(chain[0]).getExtensions());
             var key = chain[0].getPublicKey().getEncoded();
-            if (proof == null || !secret.verify(PeerSecret.Purpose.CERTIFICATE, key, proof.getKeyIdentifier()))
+            if (proof == null || !secret.verify(PeerSecret.Purpose.CERTIFICATE, key, proof.getKeyIdentifier())) {
                 throw new CertificateException("the certificate does not prove the peer secret");
+            }
         }
 
         @Override

@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the {@link SSLEngine} for each new connection. A changed certificate, key, CA file or CRL is reloaded for
- * the next connection (spec OP-111). While a new file is invalid, the old one stays in use and a warning is repeated.
+ * Creates the {@link SSLEngine} for each new connection. A changed certificate, key, CA file or CRL is reloaded for the
+ * next connection (spec OP-111). While a new file is invalid, the old one stays in use and a warning is repeated.
  *
  * <p>Thread-safe.
  */

@@ -45,7 +45,10 @@ public record TlsSettings(
      */
     public record Protocol(List<String> versions, List<String> cipherSuites, Provider provider) {}
 
-    /** The implementation of TLS. The JDK's is used wherever BoringSSL lacks the platform, a configured key or a cipher suite. */
+    /**
+     * The implementation of TLS. The JDK's is used wherever BoringSSL lacks the platform, a configured key or a cipher
+     * suite.
+     */
     public enum Provider {
         /** BoringSSL, unless client certificates are required. */
         AUTO,

@@ -16,7 +16,10 @@ final class CallTrace implements Trace {
     private final Tracing tracing;
     private final Span span;
     private final Context context;
-    /** The start of the call on both clocks: spans need wall-clock times, while durations come from {@link System#nanoTime}. */
+    /**
+     * The start of the call on both clocks: spans need wall-clock times, while durations come from
+     * {@link System#nanoTime}.
+     */
     private final Instant start;
 
     private final long startNanos = System.nanoTime();

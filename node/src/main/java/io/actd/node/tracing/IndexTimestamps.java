@@ -1,7 +1,8 @@
 package io.actd.node.tracing;
 
 /**
- * Records when one stage, such as commit, reached each log index. Keeps the last {@link #CAPACITY} records. Thread-safe.
+ * Records when one stage, such as commit, reached each log index. Keeps the last {@link #CAPACITY} records.
+ * Thread-safe.
  */
 final class IndexTimestamps {
     private static final int CAPACITY = 4096;

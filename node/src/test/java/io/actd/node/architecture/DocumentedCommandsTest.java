@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Readers paste whole blocks into a shell, which goes on after a failure. This test matches known commands, and does not parse the shell's syntax. */
+/**
+ * Readers paste whole blocks into a shell, which goes on after a failure. This test matches known commands, and does
+ * not parse the shell's syntax.
+ */
 class DocumentedCommandsTest {
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final Pattern DESTRUCTIVE = Pattern.compile(
@@ -46,7 +49,9 @@ class DocumentedCommandsTest {
             var command = line.replaceFirst("(^| )#.*", "").strip();
             if (command.isEmpty() || LITERAL_ASSIGNMENTS.matcher(command).matches()) continue;
             if (DESTRUCTIVE.matcher(command).find()
-                    && (mayHaveFailed || UNCHECKED_VARIABLE.matcher(command).find())) unsafe.add(command);
+                    && (mayHaveFailed || UNCHECKED_VARIABLE.matcher(command).find())) {
+                unsafe.add(command);
+            }
             mayHaveFailed = true;
         }
         return unsafe;

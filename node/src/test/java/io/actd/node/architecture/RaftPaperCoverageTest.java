@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/design/raft-paper.md} names an existing test for each sentence of the Raft paper, or says why there is none. */
+/**
+ * {@code docs/design/raft-paper.md} names an existing test for each sentence of the Raft paper, or says why there is
+ * none.
+ */
 class RaftPaperCoverageTest {
     private static final Path RAFT_TESTS = ROOT.resolve("raft/src/test");
     private static final Path SCENARIOS = RAFT_TESTS.resolve("resources/scenarios");

@@ -46,15 +46,18 @@ class ConfigValidatorTest {
                 // V2, V3
                 "--listen-peer-urls=http://example.com:1|expected IP in URL for binding (http://example.com:1)",
                 "--listen-peer-urls=http://:1|expected IP in URL for binding (http://:1)",
-                "--listen-client-urls=http://127.0.0.1:1|--advertise-client-urls is required when --listen-client-urls is set explicitly",
+                "--listen-client-urls=http://127.0.0.1:1|--advertise-client-urls is"
+                        + " required when --listen-client-urls is set explicitly",
                 // V4, V5
-                "--initial-cluster=a=http://a:1 --discovery-srv=x|multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \"discovery-endpoints\" or \"discovery-srv\"",
+                "--initial-cluster=a=http://a:1 --discovery-srv=x|multiple discovery or bootstrap flags"
+                        + " are set. Choose one of \"initial-cluster\", \"discovery-endpoints\" or \"discovery-srv\"",
                 "--discovery-token=x|both --discovery-token and --discovery-endpoints must be set",
                 "--discovery-endpoints=x|both --discovery-token and --discovery-endpoints must be set",
                 // V7, V8, V9
                 "--heartbeat-interval=0|--heartbeat-interval must be >0 (set to 0ms)",
                 "--election-timeout=0|--election-timeout must be >0 (set to 0ms)",
-                "--election-timeout=400|--election-timeout[400ms] should be at least as 5 times as --heartbeat-interval[100ms]",
+                "--election-timeout=400|--election-timeout[400ms] should be at"
+                        + " least as 5 times as --heartbeat-interval[100ms]",
                 "--election-timeout=60000|--election-timeout[60000ms] is too long, and should be set less than 50000ms",
                 // V10, V11
                 "--auto-compaction-mode=foo|unknown auto-compaction-mode \"foo\"",
@@ -62,30 +65,53 @@ class ConfigValidatorTest {
                 "--auto-compaction-retention=foo|error parsing CompactionRetention: time: invalid duration \"foo\"",
                 // V12
                 "--tls-min-version=TLS1.1|unexpected TLS version \"TLS1.1\" (must be one of: TLS1.2, TLS1.3)",
-                "--tls-min-version=TLS1.3 --tls-max-version=TLS1.2|min version (TLS1.3) is greater than max version (TLS1.2)",
-                "--tls-min-version=TLS1.3 --cipher-suites=x|cipher suites cannot be configured when only TLS1.3 is enabled",
+                "--tls-min-version=TLS1.3 --tls-max-version=TLS1.2|min version"
+                        + " (TLS1.3) is greater than max version (TLS1.2)",
+                "--tls-min-version=TLS1.3 --cipher-suites=x|cipher suites cannot"
+                        + " be configured when only TLS1.3 is enabled",
                 // V14
-                "--advertise-client-urls=http://a:1 --listen-client-urls=https://127.0.0.1:1|TLS key/cert (--cert-file, --key-file) must be provided for client url https://127.0.0.1:1 with HTTPS scheme",
-                "--listen-metrics-urls=https://127.0.0.1:1|client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url https://127.0.0.1:1",
+                "--advertise-client-urls=http://a:1"
+                        + " --listen-client-urls=https://127.0.0.1:1|TLS key/cert (--cert-file,"
+                        + " --key-file) must be provided for client url https://127.0.0.1:1 with"
+                        + " HTTPS scheme",
+                "--listen-metrics-urls=https://127.0.0.1:1|client TLS key/cert (--cert-file,"
+                        + " --key-file) must be provided for metrics secure url https://127.0.0.1:1",
                 "--listen-management-urls=https://127.0.0.1:1|--listen-management-urls https://127.0.0.1:1: TLS is not supported yet",
                 "--service-prefix=/services|--service-prefix must end with a slash (set to \"/services\")",
-                "--listen-dns-urls=http://127.0.0.1:53|--listen-dns-urls http://127.0.0.1:53: expected dns://IP:PORT, udp://IP:PORT or tcp://IP:PORT",
-                "--listen-dns-urls=dns://host:53|--listen-dns-urls dns://host:53: expected dns://IP:PORT, udp://IP:PORT or tcp://IP:PORT",
-                "--listen-dns-urls=dns://[::1]:53 --dns-domain=a..b|--dns-domain must be a domain name of at most 200 characters (set to \"a..b\")",
-                "--listen-dns-urls=udp://[::1]:53 --dns-ttl=1.5s|--dns-ttl must be whole seconds from 0s to 24h (set to 1.5s)",
-                "--listen-dns-urls=udp://[::1]:53 --dns-max-udp-bytes=511|--dns-max-udp-bytes must be from 512 to 65507 (set to 511)",
-                "--listen-dns-urls=udp://[::1]:53 --dns-recursors=::1,host|--dns-recursors host: expected IP or IP:PORT",
-                "--listen-dns-urls=tcp://[::1]:53 --dns-coredns-prefix=/|--dns-coredns-prefix and --service-prefix must not overlap",
+                "--listen-dns-urls=http://127.0.0.1:53|--listen-dns-urls http://127.0.0.1:53:"
+                        + " expected dns://IP:PORT, udp://IP:PORT or tcp://IP:PORT",
+                "--listen-dns-urls=dns://host:53|--listen-dns-urls dns://host:53:"
+                        + " expected dns://IP:PORT, udp://IP:PORT or tcp://IP:PORT",
+                "--listen-dns-urls=dns://[::1]:53 --dns-domain=a..b|--dns-domain must be a"
+                        + " domain name of at most 200 characters (set to \"a..b\")",
+                "--listen-dns-urls=udp://[::1]:53 --dns-ttl=1.5s|--dns-ttl must be"
+                        + " whole seconds from 0s to 24h (set to 1.5s)",
+                "--listen-dns-urls=udp://[::1]:53"
+                        + " --dns-max-udp-bytes=511|--dns-max-udp-bytes must be from 512 to"
+                        + " 65507 (set to 511)",
+                "--listen-dns-urls=udp://[::1]:53"
+                        + " --dns-recursors=::1,host|--dns-recursors host: expected IP or"
+                        + " IP:PORT",
+                "--listen-dns-urls=tcp://[::1]:53"
+                        + " --dns-coredns-prefix=/|--dns-coredns-prefix and --service-prefix"
+                        + " must not overlap",
                 "--listen-management-urls=http://host:1|expected IP in URL for binding (http://host:1)",
                 // V15
-                "--advertise-client-urls=http://a:1 --listen-client-urls=http://127.0.0.1:1 --listen-client-http-urls=http://127.0.0.1:1|cannot bind both --listen-client-urls and --listen-client-http-urls on the same url http://127.0.0.1:1",
+                "--advertise-client-urls=http://a:1 --listen-client-urls=http://127.0.0.1:1"
+                        + " --listen-client-http-urls=http://127.0.0.1:1|cannot bind both --listen-client-urls"
+                        + " and --listen-client-http-urls on the same url http://127.0.0.1:1",
                 // V16
-                "--initial-advertise-peer-urls=http://:1|--initial-advertise-peer-urls \"http://:1\" must be \"host:port\" (unexpected empty host (http://:1))",
-                "--advertise-client-urls=http://:1|--advertise-client-urls \"http://:1\" must be in the format \"host:port\", \"unix:/path/to/socket\" or \"unixs:/path/to/socket\" (unexpected empty host (http://:1))",
+                "--initial-advertise-peer-urls=http://:1|--initial-advertise-peer-urls"
+                        + " \"http://:1\" must be \"host:port\" (unexpected empty host (http://:1))",
+                "--advertise-client-urls=http://:1|--advertise-client-urls \"http://:1\" must"
+                        + " be in the format \"host:port\", \"unix:/path/to/socket\" or"
+                        + " \"unixs:/path/to/socket\" (unexpected empty host (http://:1))",
                 // V19, V21
-                "--enable-distributed-tracing --distributed-tracing-sampling-rate=-1|distributed tracing configurition is not valid: (sampling rate -1 is not within 0 and 1000000)",
+                "--enable-distributed-tracing --distributed-tracing-sampling-rate=-1|distributed tracing"
+                        + " configurition is not valid: (sampling rate -1 is not within 0 and 1000000)",
                 "--compact-hash-check-time=0|--compact-hash-check-time must be >0 (set to 0s)",
-                "--feature-gates=LeaseCheckpoint=false,LeaseCheckpointPersist=true|enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint",
+                "--feature-gates=LeaseCheckpoint=false,LeaseCheckpointPersist=true|enabling feature gate"
+                        + " LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint",
                 // limits
                 "--max-request-bytes=0|--max-request-bytes must be >0 (set to 0)",
                 "--max-request-bytes=267386881|--max-request-bytes must be at most 267386880 (set to 267386881)",
@@ -93,20 +119,31 @@ class ConfigValidatorTest {
                 "--discovery-fallback=proxy|--discovery-fallback is not supported yet",
                 // OP-118
                 "--auth-token=foo|--auth-token: expected simple or jwt,…, not \"foo\"",
-                "--auth-token=jwt,sign-method=none|--auth-token: sign-method must be one of ES256, ES384, ES512, EdDSA, HS256, HS384, HS512, PS256, PS384, PS512, RS256, RS384, RS512, not \"none\"",
-                "--auth-token=jwt,sign-method=RS256|--auth-token: RS256 needs a priv-key, or a pub-key to only check tokens",
-                "--auth-token=jwt,sign-method=HS256,pub-key=a|--auth-token: HS256 needs the file of a secret as priv-key",
+                "--auth-token=jwt,sign-method=none|--auth-token: sign-method must be one of ES256, ES384,"
+                        + " ES512, EdDSA, HS256, HS384, HS512, PS256, PS384, PS512, RS256, RS384, RS512, not \"none\"",
+                "--auth-token=jwt,sign-method=RS256|--auth-token: RS256 needs a"
+                        + " priv-key, or a pub-key to only check tokens",
+                "--auth-token=jwt,sign-method=HS256,pub-key=a|--auth-token:"
+                        + " HS256 needs the file of a secret as priv-key",
                 "--auth-token=jwt,sign-method=HS256,priv-key=a,ttl=0s|--auth-token: ttl must be >0 (set to 0s)",
                 "--auth-token=jwt,sign-method=HS256,priv-key=a,ttl=x|--auth-token: ttl: time: invalid duration \"x\"",
-                "--auth-token=jwt,key=a|--auth-token: expected jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"key=a\" is unknown or repeated",
+                "--auth-token=jwt,key=a|--auth-token: expected"
+                        + " jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"key=a\" is unknown"
+                        + " or repeated",
                 // TLS
                 "--cipher-suites=foo|unexpected TLS cipher suite \"foo\"",
-                "--cipher-suites=TLS_RSA_WITH_AES_128_GCM_SHA265|unexpected TLS cipher suite \"TLS_RSA_WITH_AES_128_GCM_SHA265\"",
-                "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA --tls-max-version=TLS1.2|--cipher-suites names no TLS 1.2 suite that this JVM supports, and --tls-max-version excludes TLS 1.3",
+                "--cipher-suites=TLS_RSA_WITH_AES_128_GCM_SHA265|unexpected TLS"
+                        + " cipher suite \"TLS_RSA_WITH_AES_128_GCM_SHA265\"",
+                "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA --tls-max-version=TLS1.2|--cipher-suites names"
+                        + " no TLS 1.2 suite that this JVM supports, and --tls-max-version excludes TLS 1.3",
                 "--cert-file=x|KeyFile and CertFile must both be present[key: , cert: x]",
-                "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b|--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive",
-                "--client-cert-allowed-cn=a --client-cert-allowed-hostname=b|--client-cert-allowed-cn and --client-cert-allowed-hostname are mutually exclusive",
-                "--listen-peer-urls=https://127.0.0.1:1|cannot listen on TLS for 127.0.0.1:1: KeyFile and CertFile are not presented",
+                "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b|--peer-cert-allowed-cn"
+                        + " and --peer-cert-allowed-hostname are mutually exclusive",
+                "--client-cert-allowed-cn=a"
+                        + " --client-cert-allowed-hostname=b|--client-cert-allowed-cn and"
+                        + " --client-cert-allowed-hostname are mutually exclusive",
+                "--listen-peer-urls=https://127.0.0.1:1|cannot listen on TLS for"
+                        + " 127.0.0.1:1: KeyFile and CertFile are not presented",
             })
     void invalidFlags_areRejected(String args, String text) {
         assertEquals(
@@ -119,8 +156,10 @@ class ConfigValidatorTest {
             quoteCharacter = '~',
             value = {
                 // V13
-                "--enable-log-rotation|--log-outputs requires a single file path when --log-rotate-config-json is defined",
-                "--enable-log-rotation --log-outputs=a,b|--log-outputs requires a single file path when --log-rotate-config-json is defined",
+                "--enable-log-rotation|--log-outputs requires a single file path"
+                        + " when --log-rotate-config-json is defined",
+                "--enable-log-rotation --log-outputs=a,b|--log-outputs requires a single"
+                        + " file path when --log-rotate-config-json is defined",
                 // V18
                 "--log-outputs=default,stdout|multi logoutput for \"default\" is not supported yet",
                 "--log-format=foo|unknown log format: foo, supported values json, console",
@@ -218,11 +257,16 @@ class ConfigValidatorTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "--name=b --initial-cluster=a=http://localhost:2380|couldn't find local name \"b\" in the initial cluster configuration",
+                "--name=b --initial-cluster=a=http://localhost:2380|couldn't find local"
+                        + " name \"b\" in the initial cluster configuration",
                 "--initial-cluster=|initial cluster unset and no discovery endpoints found",
-                "--initial-cluster=default=http://127.0.0.1:1,default=http://127.0.0.1:1|initial cluster default=http://127.0.0.1:1,default=http://127.0.0.1:1 has duplicate url",
-                "--initial-cluster=default=http://127.0.0.1:1|--initial-cluster has default=http://127.0.0.1:1 but missing from --initial-advertise-peer-urls=http://localhost:2380",
-                "--initial-cluster=default=http://127.0.0.1:1 --initial-advertise-peer-urls=http://127.0.0.1:1,http://127.0.0.1:2|--initial-advertise-peer-urls has http://127.0.0.1:1,http://127.0.0.1:2 but missing from --initial-cluster=default=http://127.0.0.1:1",
+                "--initial-cluster=default=http://127.0.0.1:1,default=http://127.0.0.1:1|initial cluster"
+                        + " default=http://127.0.0.1:1,default=http://127.0.0.1:1 has duplicate url",
+                "--initial-cluster=default=http://127.0.0.1:1|--initial-cluster has"
+                        + " default=http://127.0.0.1:1 but missing from"
+                        + " --initial-advertise-peer-urls=http://localhost:2380",
+                "--initial-cluster=default=http://127.0.0.1:1"
+                        + " --initial-advertise-peer-urls=http://127.0.0.1:1,http://127.0.0.1:2|--initial-advertise-peer-urls has http://127.0.0.1:1,http://127.0.0.1:2 but missing from --initial-cluster=default=http://127.0.0.1:1",
             })
     void inconsistentInitialCluster_isRejected(String args, String text) {
         assertEquals(

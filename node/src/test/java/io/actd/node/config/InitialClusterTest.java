@@ -40,8 +40,9 @@ class InitialClusterTest {
         assertEquals(
                 members, initialMembers(config("--name=b", THREE, "--initial-advertise-peer-urls=http://127.0.0.1:2")));
         assertEquals(3, members.size());
-        for (var member : members)
+        for (var member : members) {
             assertEquals(MemberIds.initial(member.getPeerURLsList(), "etcd-cluster"), member.getID());
+        }
     }
 
     @Test

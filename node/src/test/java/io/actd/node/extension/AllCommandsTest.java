@@ -33,7 +33,10 @@ class AllCommandsTest {
         return command;
     }
 
-    /** Otherwise the request would be rejected at once while a new cluster decides its version, instead of waiting for that. */
+    /**
+     * Otherwise the request would be rejected at once while a new cluster decides its version, instead of waiting for
+     * that.
+     */
     @ParameterizedTest
     @MethodSource("commands")
     void commandOfAClient_hasItsFeatureInItsPolicy(FieldDescriptor field) {

@@ -34,8 +34,9 @@ class AuditedFieldsTest {
     @Test
     void everyFieldOfEveryRequest_isRecordedOrLeftOutOnPurpose() {
         var seen = new HashSet<Descriptor>();
-        for (var method : FlagValues.defaultMethods().all())
+        for (var method : FlagValues.defaultMethods().all()) {
             check(method.descriptor().getInputType(), seen);
+        }
     }
 
     private static void check(Descriptor type, Set<Descriptor> seen) {
@@ -48,10 +49,11 @@ class AuditedFieldsTest {
                     field.getFullName() + " must be listed either in AuditedFields or in this test");
             if (leftOut) continue;
             if (field.getJavaType() == JavaType.MESSAGE) check(field.getMessageType(), seen);
-            if (field.getJavaType() == JavaType.BYTE_STRING)
+            if (field.getJavaType() == JavaType.BYTE_STRING) {
                 assertTrue(
                         KEYS.contains(field.getName()) && !field.isRepeated(),
                         "AuditedFields.reportKeys does not know " + field.getFullName());
+            }
         }
     }
 }

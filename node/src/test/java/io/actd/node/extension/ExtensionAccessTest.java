@@ -62,7 +62,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Permissions for the methods and the metadata that only actd has. Ann may read and write {@code ann/} and two keys. */
+/**
+ * Permissions for the methods and the metadata that only actd has. Ann may read and write {@code ann/} and two keys.
+ */
 class ExtensionAccessTest {
     private static final String DENIED = "PERMISSION_DENIED " + EtcdError.PERMISSION_DENIED.text();
 
@@ -119,8 +121,9 @@ class ExtensionAccessTest {
     private static void lease(long id, String... keys) {
         var calls = new TestCalls(server);
         calls.grant(600, id);
-        for (var key : keys)
+        for (var key : keys) {
             calls.put(PutRequest.newBuilder().setKey(bytes(key)).setLease(id).build());
+        }
     }
 
     private static LeaseListResponse leases(Channel user, long limit) {

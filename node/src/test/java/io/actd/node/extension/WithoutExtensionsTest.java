@@ -23,7 +23,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member with an empty list of extensions. The recorded etcd scenarios in {@code grpc-api} also run on such members. */
+/**
+ * A member with an empty list of extensions. The recorded etcd scenarios in {@code grpc-api} also run on such members.
+ */
 class WithoutExtensionsTest {
     @Test
     void restartedMember_keepsItsKeysAndServesNoExtension(@TempDir Path dir) throws Exception {

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that {@code docs/reference/flags.md} and the Helm chart's {@code flags.yaml} match the flag table. With {@code -Dactd.write},
- * regenerates them.
+ * Checks that {@code docs/reference/flags.md} and the Helm chart's {@code flags.yaml} match the flag table. With
+ * {@code -Dactd.write}, regenerates them.
  */
 class FlagPageTest {
     private static final Path PAGE = Path.of("..", "docs/reference/flags.md");

@@ -67,8 +67,9 @@ class MetricRegistryTest {
     void labelsThatClientsChoose_areLimitedInNumberAndLength() {
         var family = registry.counters("calls_total", "Calls.", "version");
         family.with("x".repeat(MetricFamily.MAX_LABEL_CHARS + 1)).inc();
-        for (int i = 0; i < MetricFamily.MAX_SERIES + 10; i++)
+        for (int i = 0; i < MetricFamily.MAX_SERIES + 10; i++) {
             family.with("v" + i).inc();
+        }
         family.with("v0").inc();
 
         var text = text(registry);

@@ -88,8 +88,9 @@ class ScrapedMetricsTest {
     @Test
     void responseStreamedFromTheStore_countsAsClientTraffic() throws Exception {
         var large = Base64.getEncoder().encodeToString(new byte[1_000_000]);
-        for (var key : new String[] {"eDE=", "eDI=", "eDM="})
+        for (var key : new String[] {"eDE=", "eDI=", "eDM="}) {
             post("kv/put", "{'key':'" + key + "','value':'" + large + "'}");
+        }
         post("kv/range", "{'key':'eA==','range_end':'eQ=='}");
         assertEquals(3e6, value("etcd_network_client_grpc_received_bytes_total "), 2000);
         assertEquals(3e6, value("etcd_network_client_grpc_sent_bytes_total "), 2000);

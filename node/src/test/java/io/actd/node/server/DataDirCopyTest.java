@@ -47,9 +47,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * kubeadm copies the data directory of a running member before an upgrade, and rolls back by copying it over the old one
- * (kubeadm#3324, kubernetes#65580). These tests know nothing about the files except the WAL's directory, so they must
- * keep passing when the format changes.
+ * kubeadm copies the data directory of a running member before an upgrade, and rolls back by copying it over the old
+ * one (kubeadm#3324, kubernetes#65580). These tests know nothing about the files except the WAL's directory, so they
+ * must keep passing when the format changes.
  */
 @Tag("slow")
 @Timeout(300)
@@ -81,8 +81,9 @@ class DataDirCopyTest {
         private static Copy read(Path dataDir) throws IOException {
             var files = new TreeMap<Path, ByteString>();
             try (var paths = Files.walk(dataDir)) {
-                for (var file : paths.filter(Files::isRegularFile).toList())
+                for (var file : paths.filter(Files::isRegularFile).toList()) {
                     files.put(dataDir.relativize(file), ByteString.copyFrom(Files.readAllBytes(file)));
+                }
             }
             return new Copy(files);
         }
@@ -157,8 +158,9 @@ class DataDirCopyTest {
             try {
                 for (long revision = current; revision > 1; revision--) {
                     var expected = new TreeMap<Long, KeyValue>();
-                    for (long put = Math.max(2, revision - KEYS + 1); put <= revision; put++)
+                    for (long put = Math.max(2, revision - KEYS + 1); put <= revision; put++) {
                         expected.put(put % KEYS, writtenAt(put));
+                    }
                     assertTrue(
                             List.copyOf(expected.values()).equals(all(revision).getKvsList()),
                             "wrong at revision " + revision);

@@ -40,7 +40,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose store does not keep up serves what it can, and reports its problem (docs/operations/slow-members.md). */
+/**
+ * A member whose store does not keep up serves what it can, and reports its problem (docs/operations/slow-members.md).
+ */
 @Tag("slow")
 @Timeout(300)
 class DegradedMemberTest {
@@ -98,8 +100,9 @@ class DegradedMemberTest {
 
     private void assertReportsItsProblem(Running slow) {
         for (var path : List.of("/readyz", "/health")) assertResponse(503, BEHIND, send(slow, path, ""));
-        for (var path : List.of("/livez", "/health?serializable=true", "/version"))
+        for (var path : List.of("/livez", "/health?serializable=true", "/version")) {
             assertResponse(200, "", send(slow, path, ""));
+        }
         assertResponse(200, "\nactd_out_of_service 1", send(slow, "/metrics", ""));
         assertResponse(200, BEHIND, send(slow, "/v3/maintenance/status", "{}"));
         assertResponse(200, "degraded-member", diagnose(slow));

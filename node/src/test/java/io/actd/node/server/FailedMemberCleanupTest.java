@@ -90,8 +90,9 @@ class FailedMemberCleanupTest {
         try {
             var kv = KVGrpc.newBlockingStub(channel);
             var put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[VALUE_BYTES]));
-            for (int i = 0; i < VALUES; i++)
+            for (int i = 0; i < VALUES; i++) {
                 kv.put(put.setKey(ByteString.copyFromUtf8("k" + i)).build());
+            }
             var user = AuthUserAddRequest.newBuilder().setName("user").setPassword("secret");
             AuthGrpc.newBlockingStub(channel).userAdd(user.build());
             leaveResponsesUnread(channel);

@@ -49,7 +49,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts, removes and moves members with managed membership and peer TLS. Member m0 is the only initial one unless a test says otherwise. */
+/**
+ * Starts, removes and moves members with managed membership and peer TLS. Member m0 is the only initial one unless a
+ * test says otherwise.
+ */
 @Tag("slow")
 @Timeout(300)
 class ManagedLifecycleTest {
@@ -194,7 +197,9 @@ class ManagedLifecycleTest {
         var nodes = new ArrayList<Node>();
         for (var start : IntStream.of(members)
                 .mapToObj(member -> threads.submit(() -> start(member)))
-                .toList()) nodes.add(start.get());
+                .toList()) {
+            nodes.add(start.get());
+        }
         return nodes;
     }
 

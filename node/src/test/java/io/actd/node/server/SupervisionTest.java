@@ -52,7 +52,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Fails each actor of the table in ARCHITECTURE.md, once and then permanently. A message of a wrong type makes any actor throw. */
+/**
+ * Fails each actor of the table in ARCHITECTURE.md, once and then permanently. A message of a wrong type makes any
+ * actor throw.
+ */
 @Tag("slow")
 class SupervisionTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -100,13 +103,15 @@ class SupervisionTest {
         listed.forEach(this::find);
         var probe = TestProbe.create(ActorIdentity.class, node.processor().system());
         var classic = node.processor().system().classicSystem();
-        for (var path : List.of("/user/*", "/user/*/*"))
+        for (var path : List.of("/user/*", "/user/*/*")) {
             classic.actorSelection(path).tell(new Identify(""), Adapter.toClassic(probe.ref()));
+        }
         var found = new HashSet<>(Set.of("peer", "stream", "pipeline", "service-checker"));
-        while (!found.containsAll(listed))
+        while (!found.containsAll(listed)) {
             probe.receiveMessage(TIMEOUT)
                     .getActorRef()
                     .ifPresent(actor -> found.add(actor.path().name().replaceFirst("-\\d+$", "")));
+        }
         assertEquals(listed, found);
     }
 
@@ -176,8 +181,9 @@ class SupervisionTest {
 
     private void startWithAllActors(Path dir) throws StartupException {
         flags.remove("initial-cluster");
-        for (var flag : MemberFlags.managed(List.of("m1"), List.of(flags.get("listen-peer-urls")), dir))
+        for (var flag : MemberFlags.managed(List.of("m1"), List.of(flags.get("listen-peer-urls")), dir)) {
             flags.put(flag.substring(2, flag.indexOf('=')), flag.substring(flag.indexOf('=') + 1));
+        }
         flags.put("listen-management-urls", "http://127.0.0.1:" + Ports.free());
         flags.put("voters", "3");
         flags.put("health-check-networks", "127.0.0.0/8");
@@ -190,8 +196,8 @@ class SupervisionTest {
         node = Node.start(NodeConfig.parse(flags), failpoints, new HostProcess() {
             @Override
             public Config overrides() {
-                return ConfigFactory.parseString(
-                        "actd.supervision { restart.max-restarts = 2, slow-restart.max-restarts = 2, reopen.max-restarts = 1 }");
+                return ConfigFactory.parseString("actd.supervision { restart.max-restarts = 2,"
+                        + " slow-restart.max-restarts = 2, reopen.max-restarts = 1 }");
             }
 
             @Override

@@ -142,8 +142,9 @@ class PeerSecretTest {
             var response = ask("http://127.0.0.1:" + port, "A");
             try (var socket = impostor.accept()) {
                 socket.getInputStream().skipNBytes(4);
-                for (int bytes : new int[] {32, 64})
+                for (int bytes : new int[] {32, 64}) {
                     socket.getOutputStream().write(socket.getInputStream().readNBytes(bytes));
+                }
                 assertRejected(response);
             }
         }

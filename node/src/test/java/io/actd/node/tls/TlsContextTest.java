@@ -120,8 +120,9 @@ class TlsContextTest {
         assertEquals(
                 List.of(new SNIHostName("etcd-0")),
                 context.client("etcd-0", 1).getSSLParameters().getServerNames());
-        for (var host : List.of("127.0.0.1", "::1", "etcd_0"))
+        for (var host : List.of("127.0.0.1", "::1", "etcd_0")) {
             assertNull(context.client(host, 1).getSSLParameters().getServerNames(), host);
+        }
     }
 
     @Test
@@ -226,7 +227,10 @@ class TlsContextTest {
         }
     }
 
-    /** etcd 3.7.1 accepts these keys; netty-tcnative 2.0.86 does not (findings/netty-boringssl-asks-for-fewer-client-keys.sh). */
+    /**
+     * etcd 3.7.1 accepts these keys; netty-tcnative 2.0.86 does not
+     * (findings/netty-boringssl-asks-for-fewer-client-keys.sh).
+     */
     @ParameterizedTest
     @CsvSource({"Ed25519,0,TLSv1.2", "Ed25519,0,TLSv1.3", "EC,521,TLSv1.2", "EC,521,TLSv1.3"})
     void clientKeyOfAnotherTypeThanItsCa_isAcceptedByDefault(String algorithm, int bits, String version)
@@ -318,7 +322,9 @@ class TlsContextTest {
         assertAccepted(other, member);
     }
 
-    /** Extensions that common recipes give to a certificate. Go ignores them, and the JDK would reject the certificate. */
+    /**
+     * Extensions that common recipes give to a certificate. Go ignores them, and the JDK would reject the certificate.
+     */
     static Stream<Extension> ignoredExtensions() {
         return Stream.of(
                 TestCa.keyUsage(KeyUsage.keyEncipherment | KeyUsage.dataEncipherment),

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Durable storage: buckets of records sorted by their keys as unsigned bytes.
  *
- * <p>Thread-safe. An I/O failure is thrown as {@link java.io.UncheckedIOException}, and damage as {@link CorruptStoreException}.
- * A read of a damaged value first waits for its {@link #repair}. Any use after
+ * <p>Thread-safe. An I/O failure is thrown as {@link java.io.UncheckedIOException}, and damage as
+ * {@link CorruptStoreException}. A read of a damaged value first waits for its {@link #repair}. Any use after
  * {@link #close} throws {@link BackendClosedException}.
  */
 public interface Backend extends AutoCloseable {
@@ -17,8 +17,9 @@ public interface Backend extends AutoCloseable {
     byte @Nullable [] get(Bucket bucket, byte[] key);
 
     /**
-     * Reads a value of bucket {@code key} into a buffer of exactly its length, if that is cheaper than {@link #get}. Returns false otherwise, also for
-     * a value that is absent or damaged, and may then have changed the bytes. The buffer's position stays.
+     * Reads a value of bucket {@code key} into a buffer of exactly its length, if that is cheaper than {@link #get}.
+     * Returns false otherwise, also for a value that is absent or damaged, and may then have changed the bytes. The
+     * buffer's position stays.
      */
     default boolean tryRead(byte[] key, ByteBuffer target) {
         return false;
@@ -44,7 +45,10 @@ public interface Backend extends AutoCloseable {
      */
     void write(WriteBatch batch, boolean sync);
 
-    /** Adds a put to bucket {@code key} to a batch for the next {@link #write}. A large value may go to its file at once, instead of to the heap. */
+    /**
+     * Adds a put to bucket {@code key} to a batch for the next {@link #write}. A large value may go to its file at
+     * once, instead of to the heap.
+     */
     default void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
         batch.put(Bucket.KEY, key, RecordCodec.copyOf(value));
     }
@@ -66,12 +70,17 @@ public interface Backend extends AutoCloseable {
         return new StoreDamage();
     }
 
-    /** Returns the value of a record of bucket {@code key}, or null if it is absent or damaged. It waits for no repair. */
+    /**
+     * Returns the value of a record of bucket {@code key}, or null if it is absent or damaged. It waits for no repair.
+     */
     default byte @Nullable [] getIfIntact(byte[] key) {
         return get(Bucket.KEY, key);
     }
 
-    /** Durably replaces damaged values with those of these copies that have the right checksum, and returns their number. */
+    /**
+     * Durably replaces damaged values with those of these copies that have the right checksum, and returns their
+     * number.
+     */
     default int repair(WriteBatch copies) {
         return 0;
     }
@@ -93,7 +102,8 @@ public interface Backend extends AutoCloseable {
     record BlobUsage(long sizeBytes, long garbageBytes) {}
 
     /**
-     * Returns the space of deleted values in blob files to the file system, concurrently with reads and synced writes. One thread at a time.
+     * Returns the space of deleted values in blob files to the file system, concurrently with reads and synced writes.
+     * One thread at a time.
      *
      * @param thorough whether to free nearly all garbage, or only the files that are at least half garbage
      * @param afterStep runs after each few megabytes, and may pause
@@ -103,15 +113,16 @@ public interface Backend extends AutoCloseable {
     }
 
     /**
-     * Describes the first records of bucket {@code key} with {@code from <= key < to}, or returns null if there are none. A backend that
-     * keeps the checksums of its values in memory reads no value for this.
+     * Describes the first records of bucket {@code key} with {@code from <= key < to}, or returns null if there are
+     * none. A backend that keeps the checksums of its values in memory reads no value for this.
      */
     default @Nullable RecordBlock describe(byte[] from, byte[] to) {
         return RecordBlock.read(scan(Bucket.KEY, from, to));
     }
 
     /**
-     * Loads a few thousand more of the pointers that speed up {@link #get} and {@link #describe}. Returns false once all are in memory.
+     * Loads a few thousand more of the pointers that speed up {@link #get} and {@link #describe}. Returns false once
+     * all are in memory.
      */
     default boolean loadPointers() {
         return false;
@@ -127,7 +138,8 @@ public interface Backend extends AutoCloseable {
      *
      * @param directory for its files; it may not exist yet, and is deleted with the store
      * @param intervalBytes how much may be written after a checkpoint before the next one is due
-     * @param lastKey the key of the newest committed record in bucket {@code key}, even if it was deleted; empty if there is none
+     * @param lastKey the key of the newest committed record in bucket {@code key}, even if it was deleted; empty if
+     *     there is none
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record CheckpointTarget(Path directory, long intervalBytes, byte[] lastKey) {}

@@ -3,7 +3,10 @@ package io.actd.persistence.backend;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The location and the CRC-32C of a value in a blob file. The database stores it in place of the value, and protects it with its own checksum. */
+/**
+ * The location and the CRC-32C of a value in a blob file. The database stores it in place of the value, and protects it
+ * with its own checksum.
+ */
 public record BlobPointer(long file, int offset, int length, int crc) {
     /** The numbers of files start at 1. */
     static final long NO_FILE = 0;

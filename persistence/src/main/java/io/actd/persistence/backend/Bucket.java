@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key spaces of a store. The first ten are the buckets of etcd's backend (spec FM-64). They are sorted by name, which is
- * the order in which they are hashed. Each of the others belongs to one extension of the state machine, which gives it a name.
- * A new extension with replicated state appends a constant.
+ * The key spaces of a store. The first ten are the buckets of etcd's backend (spec FM-64). They are sorted by name,
+ * which is the order in which they are hashed. Each of the others belongs to one extension of the state machine, which
+ * gives it a name. A new extension with replicated state appends a constant.
  */
 public enum Bucket {
     ALARM(1, "alarm"),
@@ -35,8 +35,8 @@ public enum Bucket {
     }
 
     /**
-     * Returns the number that identifies the bucket in snapshots and prefixes its keys in LevelDB. It starts at 1 and must
-     * never change.
+     * Returns the number that identifies the bucket in snapshots and prefixes its keys in LevelDB. It starts at 1 and
+     * must never change.
      */
     public byte number() {
         return number;

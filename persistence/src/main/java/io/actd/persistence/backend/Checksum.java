@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 /**
  * The CRC-32C of a byte sequence, computed from the checksums of its parts without reading them. Not thread-safe.
  *
- * <p>A CRC is the remainder of a division of polynomials. Appending n bytes multiplies the old remainder by x<sup>8n</sup>, and adds
- * the remainder of the new bytes. zlib's {@code crc32_combine} uses the same identity.
+ * <p>A CRC is the remainder of a division of polynomials. Appending n bytes multiplies the old remainder by
+ * x<sup>8n</sup>, and adds the remainder of the new bytes. zlib's {@code crc32_combine} uses the same identity.
  */
 public final class Checksum {
     /** In the bit order of the CRC, in which the highest bit is the coefficient of x<sup>0</sup>. */
@@ -54,7 +54,10 @@ public final class Checksum {
         return (int) crc.getValue();
     }
 
-    /** Returns the position of the bit, among the last {@code length} bytes, whose inversion turns one CRC-32C into the other, or -1. */
+    /**
+     * Returns the position of the bit, among the last {@code length} bytes, whose inversion turns one CRC-32C into the
+     * other, or -1.
+     */
     public static long findFlippedBit(int stored, int computed, int length) {
         int syndrome = stored ^ computed;
         long bit = (long) length * Byte.SIZE - 1;

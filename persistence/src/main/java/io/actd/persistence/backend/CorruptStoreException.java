@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
-/** Thrown if a file of a store is missing, cannot be read, or does not match its checksum. It says nothing about the member's WAL. */
+/**
+ * Thrown if a file of a store is missing, cannot be read, or does not match its checksum. It says nothing about the
+ * member's WAL.
+ */
 public class CorruptStoreException extends UncheckedIOException {
     private static final long serialVersionUID = 1L;
 

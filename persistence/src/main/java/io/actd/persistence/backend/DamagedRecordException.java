@@ -3,7 +3,10 @@ package io.actd.persistence.backend;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if one value in a blob file is damaged. The rest of the store can still be used, and so can the cursor that has thrown it. */
+/**
+ * Thrown if one value in a blob file is damaged. The rest of the store can still be used, and so can the cursor that
+ * has thrown it.
+ */
 public final class DamagedRecordException extends CorruptStoreException {
     private static final long serialVersionUID = 1L;
 
@@ -33,8 +36,9 @@ public final class DamagedRecordException extends CorruptStoreException {
     }
 
     /**
-     * Returns the record that differs from the damaged one in one bit and has the right checksum, or null if there is none. It is good enough
-     * to learn the record's key, but must not be served: in a value of 1 MiB, one in 512 larger faults looks like a single bit.
+     * Returns the record that differs from the damaged one in one bit and has the right checksum, or null if there is
+     * none. It is good enough to learn the record's key, but must not be served: in a value of 1 MiB, one in 512 larger
+     * faults looks like a single bit.
      */
     public byte @Nullable [] withBitFlippedBack() {
         long bit = Checksum.findFlippedBit(crc, Checksum.of(value), value.length);

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes up to 64 consecutive records without their values. For each record it has the key, and the length, the checksum and the
- * location of the value. That takes about ten bytes for a revision. Immutable.
+ * Describes up to 64 consecutive records without their values. For each record it has the key, and the length, the
+ * checksum and the location of the value. That takes about ten bytes for a revision. Immutable.
  */
 public final class RecordBlock {
     /*
@@ -86,7 +86,10 @@ public final class RecordBlock {
         return lastKey;
     }
 
-    /** Appends the key and the value of each record, and returns their length in bytes. It takes constant time after the first call. */
+    /**
+     * Appends the key and the value of each record, and returns their length in bytes. It takes constant time after the
+     * first call.
+     */
     public long appendTo(Checksum target) {
         var own = checksum;
         if (own == null) {

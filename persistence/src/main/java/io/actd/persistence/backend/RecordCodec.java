@@ -34,8 +34,9 @@ public final class RecordCodec {
      * @throws IllegalStateException unless there are exactly eight bytes
      */
     public static long uint64(byte[] bytes) {
-        if (bytes.length != Long.BYTES)
+        if (bytes.length != Long.BYTES) {
             throw new IllegalStateException("not a 64-bit value: " + bytes.length + " bytes");
+        }
         return Longs.fromByteArray(bytes);
     }
 

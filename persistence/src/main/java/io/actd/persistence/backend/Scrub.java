@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pass that reads all records of a store in steps, so that the backend finds their damage. It saves its position among the revisions
- * in the directory of the store, and the first pass after a restart continues there. Blocking I/O; not thread-safe.
+ * One pass that reads all records of a store in steps, so that the backend finds their damage. It saves its position
+ * among the revisions in the directory of the store, and the first pass after a restart continues there. Blocking I/O;
+ * not thread-safe.
  */
 public final class Scrub {
     private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);

@@ -11,17 +11,20 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The damage that has been found in one open store (ADR 25). The backend adds to it, whoever was reading, and the member repairs what it
- * finds here. Thread-safe.
+ * The damage that has been found in one open store (ADR 25). The backend adds to it, whoever was reading, and the
+ * member repairs what it finds here. Thread-safe.
  *
- * <p>A <i>damaged record</i> can be fetched from a peer. A <i>damaged table</i> fails the reads that need it, and only a new store helps. A
- * <i>corrupt</i> store must not be served or written at all.
+ * <p>A <i>damaged record</i> can be fetched from a peer. A <i>damaged table</i> fails the reads that need it, and only
+ * a new store helps. A <i>corrupt</i> store must not be served or written at all.
  */
 public final class StoreDamage {
     /** The number of records that are remembered. A scrub finds the others again. */
     private static final int MAX_RECORDS = 4096;
 
-    /** Reads wait for a repair until this long after the record was found. Later ones fail at once, so that they occupy no threads. */
+    /**
+     * Reads wait for a repair until this long after the record was found. Later ones fail at once, so that they occupy
+     * no threads.
+     */
     private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(5);
 
     /** A record of bucket {@code key} whose value is damaged. */
@@ -64,7 +67,10 @@ public final class StoreDamage {
     private volatile @Nullable String abandonment;
     private volatile @Nullable Runnable listener;
 
-    /** Sets the only listener, which runs whenever damage is found and must not block. Without one, no read waits for a repair. */
+    /**
+     * Sets the only listener, which runs whenever damage is found and must not block. Without one, no read waits for a
+     * repair.
+     */
     public void setListener(@Nullable Runnable onDamage) {
         listener = onDamage;
         if (onDamage == null) records().forEach(record -> record.settled.countDown());
@@ -93,9 +99,10 @@ public final class StoreDamage {
     /** Adds records, given by their keys and pointers. */
     public synchronized void add(List<Map.Entry<byte[], BlobPointer>> found, String reason, long nowNanos) {
         while (records.size() + found.size() > MAX_RECORDS) remove(records.firstKey());
-        for (var each : found)
+        for (var each : found) {
             records.computeIfAbsent(
                     each.getKey(), key -> new DamagedRecord(key, each.getValue().length(), reason, nowNanos));
+        }
         notifyListener();
     }
 
@@ -105,11 +112,15 @@ public final class StoreDamage {
         if (removed != null) removed.settled.countDown();
     }
 
-    /** Blocks until the record is repaired or lost, or its timeout has passed. Returns it if it is still damaged, and otherwise null. */
+    /**
+     * Blocks until the record is repaired or lost, or its timeout has passed. Returns it if it is still damaged, and
+     * otherwise null.
+     */
     public @Nullable DamagedRecord awaitRepair(byte[] key, Clock clock) {
         var record = find(key);
-        if (record != null && listener != null)
+        if (record != null && listener != null) {
             clock.await(record.settled, REPAIR_TIMEOUT.minusNanos(clock.nanoTime() - record.foundNanos));
+        }
         return find(key);
     }
 
@@ -139,7 +150,9 @@ public final class StoreDamage {
         notifyListener();
     }
 
-    /** Makes a store that could still be written count as corrupt, so that it is replaced. A null reason undoes that. */
+    /**
+     * Makes a store that could still be written count as corrupt, so that it is replaced. A null reason undoes that.
+     */
     public void setAbandoned(@Nullable String reason) {
         abandonment = reason;
         notifyListener();

@@ -1,6 +1,6 @@
 /**
- * The storage under the MVCC store: {@code Backend}, with its buckets of sorted records, their checksums and their damage.
- * The packages below this one implement it.
+ * The storage under the MVCC store: {@code Backend}, with its buckets of sorted records, their checksums and their
+ * damage. The packages below this one implement it.
  */
 @NullMarked
 package io.actd.persistence.backend;

@@ -93,8 +93,9 @@ public final class BoltFile implements Closeable {
             if (first == null || first.pageBytes() == size) second = meta(file, size);
         }
         var last = first == null || (second != null && second.txid() > first.txid()) ? second : first;
-        if (last == null)
+        if (last == null) {
             throw new CorruptBoltFileException("not a file of bbolt: neither of its first two pages is valid");
+        }
         boolean plausible = Integer.bitCount(last.pageBytes()) == 1
                 && last.pageBytes() >= MIN_PAGE_BYTES
                 && last.pageBytes() <= MAX_PAGE_BYTES
@@ -136,19 +137,17 @@ public final class BoltFile implements Closeable {
     public void read(String bucket, RecordConsumer records) throws IOException {
         var tree = buckets.get(bucket);
         if (tree == null) return;
-        if (tree.rootPage != 0) {
-            read(page(tree.rootPage, tree.parentPage), tree.rootPage, null, null, records);
-        } else {
-            read(new Page(tree.parentPage, ByteBuffer.wrap(tree.inline)), tree.parentPage, null, null, records);
-        }
+        if (tree.rootPage != 0) read(page(tree.rootPage, tree.parentPage), tree.rootPage, null, null, records);
+        else read(new Page(tree.parentPage, ByteBuffer.wrap(tree.inline)), tree.parentPage, null, null, records);
         // Allows the bucket to be read again.
         visitedPages.clear();
     }
 
     private void readBuckets() throws IOException {
         read(page(meta.rootPage(), 0), meta.rootPage(), null, null, (name, value) -> {
-            if (value.length < BUCKET_HEADER_BYTES)
+            if (value.length < BUCKET_HEADER_BYTES) {
                 throw new CorruptBoltFileException(meta.rootPage(), "a bucket without root");
+            }
             long root = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN).getLong();
             var inline = Arrays.copyOfRange(value, BUCKET_HEADER_BYTES, value.length);
             if (root == 0 && inline.length < Page.HEADER_BYTES) {
@@ -217,8 +216,9 @@ public final class BoltFile implements Closeable {
             throw new CorruptBoltFileException(
                     id, "its header has the page number " + Long.toUnsignedString(head.getLong(0)));
         }
-        if (overflow >= meta.pages() - id)
+        if (overflow >= meta.pages() - id) {
             throw new CorruptBoltFileException(id, "it overflows past the end of the file");
+        }
         for (long i = id; i <= id + overflow; i++) {
             if (visitedPages.get(Math.toIntExact(i))) throw new CorruptBoltFileException(i, "it is referenced twice");
             visitedPages.set((int) i);
@@ -236,8 +236,9 @@ public final class BoltFile implements Closeable {
             long more = from == readAhead.limit() ? Math.min(READ_AHEAD_BYTES, sizeBytes() - at) : 0;
             var bytes = ByteBuffer.allocate((int) Math.max(size, more));
             while (bytes.hasRemaining()) {
-                if (file.read(bytes, at + bytes.position()) < 0)
+                if (file.read(bytes, at + bytes.position()) < 0) {
                     throw new CorruptBoltFileException(page, "the file ends here");
+                }
             }
             readAhead = bytes.flip();
             readAheadOffset = at;

@@ -14,7 +14,10 @@ public interface Clock {
     /** Returns monotonic nanoseconds since an arbitrary origin. Leases and elections depend only on this time. */
     long nanoTime();
 
-    /** Returns the time in which transports state the deadlines of calls. A test that advances a member's time does not advance its clients'. */
+    /**
+     * Returns the time in which transports state the deadlines of calls. A test that advances a member's time does not
+     * advance its clients'.
+     */
     default long clientNanoTime() {
         return nanoTime();
     }
@@ -23,8 +26,9 @@ public interface Clock {
     long epochMillis();
 
     /**
-     * Runs a task after a delay, less than a millisecond late on an idle host. Meant for code outside the actors, and for delays
-     * below 10 ms, which not every actor system's timers can measure. The task must be short and may run on any thread.
+     * Runs a task after a delay, less than a millisecond late on an idle host. Meant for code outside the actors, and
+     * for delays below 10 ms, which not every actor system's timers can measure. The task must be short and may run on
+     * any thread.
      */
     void schedule(Duration delay, Runnable task);
 
@@ -33,7 +37,10 @@ public interface Clock {
         LockSupport.parkNanos(nanos);
     }
 
-    /** Blocks the thread until the latch is open, or at most for this long. A clock whose time is virtual may return at once. */
+    /**
+     * Blocks the thread until the latch is open, or at most for this long. A clock whose time is virtual may return at
+     * once.
+     */
     default void await(CountDownLatch latch, Duration timeout) {
         var unused = Uninterruptibles.awaitUninterruptibly(latch, timeout);
     }

@@ -45,7 +45,9 @@ public interface Disk {
      */
     long usableBytes(Path directory) throws IOException;
 
-    /** Returns the size of the volume that has this path or would have it, or {@link Long#MAX_VALUE} if it is unknown. */
+    /**
+     * Returns the size of the volume that has this path or would have it, or {@link Long#MAX_VALUE} if it is unknown.
+     */
     default long totalBytes(Path path) {
         return Long.MAX_VALUE;
     }
@@ -54,8 +56,8 @@ public interface Disk {
     void syncDirectory(Path directory) throws IOException;
 
     /**
-     * Runs a task once or several times, in parallel if the disk has idle threads for reads. Returns when all runs have ended, and throws what
-     * one of them has thrown.
+     * Runs a task once or several times, in parallel if the disk has idle threads for reads. Returns when all runs have
+     * ended, and throws what one of them has thrown.
      */
     default void readInParallel(Runnable reads) {
         reads.run();
@@ -79,7 +81,10 @@ public interface Disk {
             return true;
         }
 
-        /** Loads the bytes around a position into the operating system's page cache, if that displaces nothing. It is only a hint. */
+        /**
+         * Loads the bytes around a position into the operating system's page cache, if that displaces nothing. It is
+         * only a hint.
+         */
         default void readAround(long position) throws IOException {}
 
         /** Writes all remaining bytes of the buffers in order, starting at {@code position}. */
@@ -101,7 +106,10 @@ public interface Disk {
         /** Returns only when everything written is durable. A failure leaves the file in an unknown state. */
         void sync() throws IOException;
 
-        /** Like {@link #sync}, but it may run while the caller writes on. The caller must check the result before it relies on any later sync. */
+        /**
+         * Like {@link #sync}, but it may run while the caller writes on. The caller must check the result before it
+         * relies on any later sync.
+         */
         default Future<?> startSync() throws IOException {
             sync();
             return CompletableFuture.completedFuture(null);

@@ -31,7 +31,10 @@ public record DiskSpace(Path directory, long usableBytes, long reserveBytes) {
         return usableBytes - reserveBytes;
     }
 
-    /** Returns how much must be freed so that this many bytes fit, and a tenth more than the reserve remains; 0 if they fit. */
+    /**
+     * Returns how much must be freed so that this many bytes fit, and a tenth more than the reserve remains; 0 if they
+     * fit.
+     */
     public long missingFor(long bytes) {
         return Math.max(0, bytes + reserveBytes / 10 - spareBytes());
     }

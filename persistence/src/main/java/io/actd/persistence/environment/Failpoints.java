@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Named points in the code at which a test can crash, fail or delay a member ({@code docs/design/failpoints.md}). There is one instance per member. A hit
- * costs one volatile read while nothing is armed.
+ * Named points in the code at which a test can crash, fail or delay a member ({@code docs/design/failpoints.md}). There
+ * is one instance per member. A hit costs one volatile read while nothing is armed.
  */
 public final class Failpoints {
     /** What an armed failpoint does, such as halting the process, throwing or sleeping. */

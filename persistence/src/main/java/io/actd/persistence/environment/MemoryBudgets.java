@@ -32,14 +32,16 @@ public final class MemoryBudgets {
     /**
      * A kind of data, with its percentage of the heap and its maximum in MiB. The names are metric labels.
      *
-     * <p>Two kinds have separate budgets only if one could otherwise keep the other from making progress. For example, a
-     * request holds memory of its connection while it waits for {@link #REQUESTS}, and holds that while it waits for
+     * <p>Two kinds have separate budgets only if one could otherwise keep the other from making progress. For example,
+     * a request holds memory of its connection while it waits for {@link #REQUESTS}, and holds that while it waits for
      * {@link #REPLIES}.
      */
     public enum Budget implements Key {
         /** The key index, the pointers to the values, and leases with their keys. */
         STATE(50, Integer.MAX_VALUE),
-        /** Users, roles, permissions and alarms. An operator can still change them when keys have filled {@link #STATE}. */
+        /**
+         * Users, roles, permissions and alarms. An operator can still change them when keys have filled {@link #STATE}.
+         */
         AUTH(3, 128),
         /** Commands on their way through the Raft log into the store. Each stage has a {@link Part}. */
         LOG(27, 704),
@@ -55,7 +57,10 @@ public final class MemoryBudgets {
         LONG_LIVED(13, 1280),
         /** Events that are queued for watchers. When it is full, watches slow down, but no call is rejected. */
         WATCH_EVENTS(6, 256),
-        /** Keep-alives in progress, beyond the first of each stream. It is small, because it also bounds the lessor's queue. */
+        /**
+         * Keep-alives in progress, beyond the first of each stream. It is small, because it also bounds the lessor's
+         * queue.
+         */
         RENEWALS(1, 3);
 
         private final int heapPercent;
@@ -78,20 +83,25 @@ public final class MemoryBudgets {
     }
 
     /**
-     * A fixed part of a budget, which its owner declares as a constant. It has its own limit, and its usage also counts for
-     * the budget. The percentages of all parts must not exceed that of their budget.
+     * A fixed part of a budget, which its owner declares as a constant. It has its own limit, and its usage also counts
+     * for the budget. The percentages of all parts must not exceed that of their budget.
      */
     public record Part(Budget budget, String name, int heapPercent, long maxMib) implements Key {}
 
     /** Identifies a pool. */
     public sealed interface Key permits Budget, Part {}
 
-    /** Memory that can be acquired up to a limit: a whole {@link Pool}, or what one client may use of it. Thread-safe. */
+    /**
+     * Memory that can be acquired up to a limit: a whole {@link Pool}, or what one client may use of it. Thread-safe.
+     */
     public interface Share {
         /** Returns the limit of the whole pool. */
         long limitBytes();
 
-        /** Returns the usage. It can exceed the limit after {@link #acquire}, or if a single request is larger than the limit. */
+        /**
+         * Returns the usage. It can exceed the limit after {@link #acquire}, or if a single request is larger than the
+         * limit.
+         */
         long usedBytes();
 
         /** Acquires bytes if there is room for them. On success the caller must {@link #release} them later. */
@@ -135,7 +145,9 @@ public final class MemoryBudgets {
         public long usedBytes() {
             var size = measured;
             long bytes = size == null ? used.get() : size.getAsLong();
-            if (!parts.isEmpty()) for (var part : parts.values()) bytes += part.usedBytes();
+            if (!parts.isEmpty()) {
+                for (var part : parts.values()) bytes += part.usedBytes();
+            }
             return bytes;
         }
 
@@ -222,7 +234,9 @@ public final class MemoryBudgets {
             return tryResize(bytes + moreBytes);
         }
 
-        /** Sets the size even beyond the limit, for data that was admitted with an estimate. Does nothing once closed. */
+        /**
+         * Sets the size even beyond the limit, for data that was admitted with an estimate. Does nothing once closed.
+         */
         public synchronized void resize(long newBytes) {
             if (closed || tryResize(newBytes)) return;
             share.acquire(newBytes - bytes);
@@ -260,8 +274,9 @@ public final class MemoryBudgets {
         this.heapBytes = heapBytes;
         this.members = members;
         this.fixedLimits = fixedLimits;
-        for (var budget : Budget.values())
+        for (var budget : Budget.values()) {
             pools.put(budget, newPool(budget, budget, budget.heapPercent, budget.maxMib));
+        }
     }
 
     /** Returns the budgets of a member that has a heap of this size to itself. */
@@ -269,7 +284,10 @@ public final class MemoryBudgets {
         return new MemoryBudgets(heapBytes, null, Map.of());
     }
 
-    /** Returns the budgets of a member that shares this process's heap with all members that have not {@link #leaveProcess left}. */
+    /**
+     * Returns the budgets of a member that shares this process's heap with all members that have not
+     * {@link #leaveProcess left}.
+     */
     public static MemoryBudgets ofProcess() {
         MEMBERS_IN_PROCESS.incrementAndGet();
         return new MemoryBudgets(Runtime.getRuntime().maxMemory(), MEMBERS_IN_PROCESS::get, Map.of());
@@ -305,22 +323,24 @@ public final class MemoryBudgets {
     public synchronized Pool of(Part part) {
         var parts = of(part.budget).parts;
         int taken = parts.keySet().stream().mapToInt(Part::heapPercent).sum();
-        if (!parts.containsKey(part) && taken + part.heapPercent > part.budget.heapPercent)
+        if (!parts.containsKey(part) && taken + part.heapPercent > part.budget.heapPercent) {
             throw new IllegalArgumentException(part + " does not fit beside " + parts.keySet());
+        }
         return parts.computeIfAbsent(part, absent -> newPool(part, part.budget, part.heapPercent, part.maxMib));
     }
 
     /**
-     * Ends the loading of a store before it exhausts the heap. The state may exceed its budget, so that an operator can still delete keys.
-     * Only the budgets {@link #ofProcess} have this limit.
+     * Ends the loading of a store before it exhausts the heap. The state may exceed its budget, so that an operator can
+     * still delete keys. Only the budgets {@link #ofProcess} have this limit.
      *
      * @param loadedBytes the heap that the state takes so far
      * @param expectedBytes an estimate for the whole state
      * @throws IllegalStateException with the size of a heap that suffices
      */
     public void requireRoomToLoad(long loadedBytes, long expectedBytes) {
-        if (members == null || loadedBytes <= Math.max(heapBytes / 100 * 60, heapBytes / 100 * 85 - STARTUP_BYTES))
+        if (members == null || loadedBytes <= Math.max(heapBytes / 100 * 60, heapBytes / 100 * 85 - STARTUP_BYTES)) {
             return;
+        }
         long neededMib = Math.ceilDiv(expectedBytes * 130 / Budget.STATE.heapPercent, 1 << 20); // 30 % to spare
         throw new IllegalStateException("the heap of " + (heapBytes >> 20)
                 + " MiB is too small for this store, whose keys, revisions and leases take about "

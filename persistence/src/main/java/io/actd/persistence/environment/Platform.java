@@ -14,7 +14,9 @@ public final class Platform {
 
     private Platform() {}
 
-    /** Returns the attributes for a new file with mode 0600. On Windows there are none: it inherits its directory's ACL. */
+    /**
+     * Returns the attributes for a new file with mode 0600. On Windows there are none: it inherits its directory's ACL.
+     */
     public static FileAttribute<?>[] ownerOnlyFile() {
         return permissions("rw-------");
     }

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Reports the progress of a long operation, with its rate and an estimate of the remaining time. It reports at most once
- * per interval, and nothing during the first interval, so short work stays silent. Not thread-safe.
+ * Reports the progress of a long operation, with its rate and an estimate of the remaining time. It reports at most
+ * once per interval, and nothing during the first interval, so short work stays silent. Not thread-safe.
  *
  * <pre>{@code
  * var progress = new ProgressReporter(clock, "loading the store", Unit.BYTES, totalBytes, log::info);
@@ -40,7 +40,9 @@ public final class ProgressReporter {
     private long reportedNanos;
     private long done;
 
-    /** Starts timing an operation that reports to a log. {@code total} may be an estimate, and is 0 if it is unknown. */
+    /**
+     * Starts timing an operation that reports to a log. {@code total} may be an estimate, and is 0 if it is unknown.
+     */
     public ProgressReporter(Clock clock, String label, Unit unit, long total, Consumer<String> log) {
         this(clock, label, unit, total, LOG_INTERVAL, log);
     }
@@ -77,8 +79,9 @@ public final class ProgressReporter {
         if (total > 0) line += " of " + unit.text(total) + ", " + Math.min(99, 100 * done / total) + " %";
         line += ", " + unit.text((long) perSecond) + "/s";
         double secondsLeft = Math.ceil((total - done) / perSecond);
-        if (secondsLeft > 0 && secondsLeft < Integer.MAX_VALUE)
+        if (secondsLeft > 0 && secondsLeft < Integer.MAX_VALUE) {
             line += ", " + GoDuration.format(Duration.ofSeconds((long) secondsLeft)) + " left";
+        }
         return line;
     }
 }

@@ -83,8 +83,9 @@ public final class RotatingFile extends OutputStream {
 
     /** Creates the file with mode 0600, because it contains user names and keys. */
     private static OutputStream open(Path file) throws IOException {
-        if (!Files.exists(file))
+        if (!Files.exists(file)) {
             FileChannel.open(file, TO_CREATE, Platform.ownerOnlyFile()).close();
+        }
         // Windows could not rename the file of a FileOutputStream.
         return Files.newOutputStream(file, StandardOpenOption.APPEND);
     }

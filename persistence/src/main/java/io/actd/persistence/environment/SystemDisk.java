@@ -73,8 +73,9 @@ public final class SystemDisk implements Disk {
     @Override
     public void createDirectories(Path directory) throws IOException {
         var missing = new ArrayDeque<Path>();
-        for (Path d = directory.toAbsolutePath().normalize(); d != null && !Files.isDirectory(d); d = d.getParent())
+        for (Path d = directory.toAbsolutePath().normalize(); d != null && !Files.isDirectory(d); d = d.getParent()) {
             missing.push(d);
+        }
         for (var d : missing) {
             Files.createDirectories(d, Platform.ownerOnlyDirectory()); // another member may create it too
             var parent = d.getParent();
@@ -139,7 +140,10 @@ public final class SystemDisk implements Disk {
 
         private static final long MIN_FREE_MEMORY_BYTES = 256 << 20;
 
-        /** The JDK reports the free memory of the container if that has a limit, and does not count the page cache as free. It reads several files for that. */
+        /**
+         * The JDK reports the free memory of the container if that has a limit, and does not count the page cache as
+         * free. It reads several files for that.
+         */
         private static final Supplier<Boolean> HAS_FREE_MEMORY = Suppliers.memoizeWithExpiration(
                 () -> ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
                         && system.getFreeMemorySize() > MIN_FREE_MEMORY_BYTES,

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param disk a random unsigned 64-bit id, never 0
  * @param used true once the disk has a WAL
  * @param incarnation the cluster incarnation to which the WAL belongs or is about to belong
- * @param name the name of the process that has {@linkplain #claim claimed} the disk; null if none has, and once the disk has a WAL
+ * @param name the name of the process that has {@linkplain #claim claimed} the disk; null if none has, and once the
+ *     disk has a WAL
  */
 public record DiskIdentity(
         long disk,
@@ -97,9 +98,11 @@ public record DiskIdentity(
     }
 
     /**
-     * Returns the identity of a disk without a WAL for the process of this name, and durably creates one if necessary. Blocking I/O.
+     * Returns the identity of a disk without a WAL for the process of this name, and durably creates one if necessary.
+     * Blocking I/O.
      *
-     * <p>An identity that was created under another name is replaced. It may be a copy, as on machines that were made from one image.
+     * <p>An identity that was created under another name is replaced. It may be a copy, as on machines that were made
+     * from one image.
      */
     public static DiskIdentity claim(Environment environment, Path walDir, String name) {
         var existing = read(environment.disk(), walDir);
@@ -159,8 +162,9 @@ public record DiskIdentity(
             var stored = JSON.readValue(text, JsonForm.class);
             if (stored == null || !stored.equals(stored.withChecksum())) return null;
             var initialDisks = new TreeMap<Long, Long>();
-            if (stored.founders != null)
+            if (stored.founders != null) {
                 stored.founders.forEach((id, disk) -> initialDisks.put(parseHex(id), parseHex(disk)));
+            }
             var incarnation = new Incarnation(parseHex(stored.history), stored.sinceMillis, initialDisks);
             return new DiskIdentity(parseHex(stored.disk), stored.used, incarnation, stored.name);
         } catch (JsonProcessingException | NumberFormatException e) {

@@ -18,12 +18,17 @@ public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisk
         initialDisks = Map.copyOf(initialDisks);
     }
 
-    /** Returns whether it began with a restore, a conversion or {@code --force-new-cluster}, and so continues older data. */
+    /**
+     * Returns whether it began with a restore, a conversion or {@code --force-new-cluster}, and so continues older
+     * data.
+     */
     public boolean isRecovered() {
         return sinceMillis != 0 && initialDisks.isEmpty();
     }
 
-    /** Returns the incarnation of a cluster that has not chosen one, such as a cluster that continues from etcd's data. */
+    /**
+     * Returns the incarnation of a cluster that has not chosen one, such as a cluster that continues from etcd's data.
+     */
     public static Incarnation ofClusterId(long clusterId) {
         return new Incarnation(clusterId, 0, Map.of());
     }
@@ -37,9 +42,10 @@ public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisk
     }
 
     /**
-     * Returns the Raft term from which a member continues older data. Clients such as Patroni reject a term below one that they have
-     * seen with the same cluster ID. The data does not know of later elections or recoveries, but the clock is ahead of them all,
-     * because a cluster holds fewer than one election per millisecond. Members need not agree, because Raft adopts the highest term.
+     * Returns the Raft term from which a member continues older data. Clients such as Patroni reject a term below one
+     * that they have seen with the same cluster ID. The data does not know of later elections or recoveries, but the
+     * clock is ahead of them all, because a cluster holds fewer than one election per millisecond. Members need not
+     * agree, because Raft adopts the highest term.
      *
      * @param knownTerm the highest term in the data
      * @param nowMillis since the Unix epoch

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A JSON file in the directory {@code member} that changes how the next start proceeds. All methods do blocking I/O, and throw
- * {@link UncheckedIOException} if it fails.
+ * A JSON file in the directory {@code member} that changes how the next start proceeds. All methods do blocking I/O,
+ * and throw {@link UncheckedIOException} if it fails.
  */
 public enum MarkerFile {
     /** The data directory was restored from a snapshot for these members, and has not served clients yet. */

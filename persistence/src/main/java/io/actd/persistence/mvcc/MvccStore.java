@@ -40,24 +40,25 @@ import org.jspecify.annotations.Nullable;
  * not lock the index, so they never wait for a write or block one. The store guarantees:
  *
  * <ol>
- * <li>Writes are atomic. A write adds its changes at {@code revision() + 1}, and {@link #revision} advances only when
- *     all of them are readable. A read at or below {@link #revision} never sees a partial write.
- * <li>{@link #revision} and {@link #compactedRevision} never decrease.
- * <li>{@link #compactedRevision} advances before a compaction deletes anything. A read at revision R is therefore
- *     complete if {@code compactedRevision() <= R} still holds <i>after</i> it.
- * <li>A compaction postpones its deletions for an open {@link StoreReader#read} below it, for up to one minute and only while
- *     that is in use. It closes the transaction before it proceeds.
+ *   <li>Writes are atomic. A write adds its changes at {@code revision() + 1}, and {@link #revision} advances only when
+ *       all of them are readable. A read at or below {@link #revision} never sees a partial write.
+ *   <li>{@link #revision} and {@link #compactedRevision} never decrease.
+ *   <li>{@link #compactedRevision} advances before a compaction deletes anything. A read at revision R is therefore
+ *       complete if {@code compactedRevision() <= R} still holds <i>after</i> it.
+ *   <li>A compaction postpones its deletions for an open {@link StoreReader#read} below it, for up to one minute and
+ *       only while that is in use. It closes the transaction before it proceeds.
  * </ol>
  *
  * <p>Reads are thus optimistic, and each result must be validated by guarantee 3 or 4, which {@link ReadTxn} does:
  *
  * <ul>
- * <li>{@link #get}, {@link #count} and {@link #hashKv} retry. {@link #getAt} reports the compaction as null.
- * <li>{@link PagedRange} and {@link HistoryReader} validate each page, and throw {@link ReadCompactedException}. The
- *     caller must abandon the read. {@link IncrementalHash#value} is empty instead.
- * <li>A caller that combines several reads, or must distinguish an absent key from a compacted one, must check
- *     {@link #compactedRevision} after its last read.
- * <li>{@link StoreReader#readCost} is an unvalidated estimate. The answers of {@link #index()} are not validated either.
+ *   <li>{@link #get}, {@link #count} and {@link #hashKv} retry. {@link #getAt} reports the compaction as null.
+ *   <li>{@link PagedRange} and {@link HistoryReader} validate each page, and throw {@link ReadCompactedException}. The
+ *       caller must abandon the read. {@link IncrementalHash#value} is empty instead.
+ *   <li>A caller that combines several reads, or must distinguish an absent key from a compacted one, must check
+ *       {@link #compactedRevision} after its last read.
+ *   <li>{@link StoreReader#readCost} is an unvalidated estimate. The answers of {@link #index()} are not validated
+ *       either.
  * </ul>
  */
 public final class MvccStore {
@@ -105,7 +106,8 @@ public final class MvccStore {
     }
 
     /**
-     * Loads the key index from its checkpoint and from the backend (spec FM-66). The caller must resume an interrupted compaction.
+     * Loads the key index from its checkpoint and from the backend (spec FM-66). The caller must resume an interrupted
+     * compaction.
      *
      * @param leaseBytes the heap that the leases already take; see {@link MemoryBudgets#requireRoomToLoad}
      * @param leased receives each live key that has a lease, with the ID of that lease
@@ -163,7 +165,10 @@ public final class MvccStore {
         return keyCount;
     }
 
-    /** Estimates the heap used by the key index and the pointers in bytes. That includes the index's capacity to delete every key. */
+    /**
+     * Estimates the heap used by the key index and the pointers in bytes. That includes the index's capacity to delete
+     * every key.
+     */
     public long indexBytes() {
         return index.heapBytes() + backend.stored().heapBytes();
     }
@@ -224,7 +229,10 @@ public final class MvccStore {
         }
     }
 
-    /** Adds a listener for the following writes, unless the store has it already. Writer thread only, and not during a write. */
+    /**
+     * Adds a listener for the following writes, unless the store has it already. Writer thread only, and not during a
+     * write.
+     */
     public void addListener(WriteListener listener) {
         listeners = Stream.concat(listeners.stream(), Stream.of(listener))
                 .distinct()

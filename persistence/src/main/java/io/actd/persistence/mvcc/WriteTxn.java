@@ -178,8 +178,9 @@ public final class WriteTxn {
             tombstones.add(key);
             return history.deleted(main, beginDelete(UnsafeByteOperations.unsafeWrap(key), history, leased));
         };
-        for (var key = slice.firstLiveKey(); key != null; key = slice.from(key).firstLiveKey())
+        for (var key = slice.firstLiveKey(); key != null; key = slice.from(key).firstLiveKey()) {
             store.index.updateLeaf(key, delete);
+        }
         store.backend.put(tombstones);
         addedBytes += tombstones.bytes();
     }

@@ -38,8 +38,8 @@ public final class Crc32c {
      * Finds the single flipped bit that explains a mismatch. Returns its byte's index among the last {@code length}
      * bytes, {@code length} if it is in the stored checksum, or empty if no single bit explains it.
      *
-     * <p>A flipped bit changes the checksum by a value that depends only on its distance from the end. Other
-     * corruption looks like this with a probability of 8 length / 2³².
+     * <p>A flipped bit changes the checksum by a value that depends only on its distance from the end. Other corruption
+     * looks like this with a probability of 8 length / 2³².
      */
     static OptionalInt flippedByte(int stored, int computed, int length) {
         if (Integer.bitCount(stored ^ computed) == 1) return OptionalInt.of(length);

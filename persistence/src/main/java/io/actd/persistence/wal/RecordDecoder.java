@@ -25,18 +25,21 @@ final class RecordDecoder {
     static HardState state(Path segment, Valid record) throws IOException {
         var message = message(segment, record, HardStateRecord.parser());
         if (message.getTerm() == 0) throw corruption(segment, record, "hard state without term");
-        if (message.getTerm() < 0 || message.getCommit() < 0)
+        if (message.getTerm() < 0 || message.getCommit() < 0) {
             throw corruption(segment, record, "hard state with a term or index out of range");
+        }
         return new HardState(message.getTerm(), message.getVote(), message.getCommit());
     }
 
     static SnapshotMetadata snapshot(Path segment, Valid record) throws IOException {
         var message = message(segment, record, SnapshotMarkRecord.parser());
         var conf = message.getConfState();
-        if (conf.getVotersOutgoingCount() + conf.getLearnersNextCount() > 0)
+        if (conf.getVotersOutgoingCount() + conf.getLearnersNextCount() > 0) {
             throw corruption(segment, record, "snapshot record within a joint configuration, which is not supported");
-        if (message.getTerm() < 0 || message.getIndex() < 0)
+        }
+        if (message.getTerm() < 0 || message.getIndex() < 0) {
             throw corruption(segment, record, "snapshot record with a term or index out of range");
+        }
         var voters = new TreeSet<>(conf.getVotersList());
         var learners = new TreeSet<>(conf.getLearnersList());
         if (!Collections.disjoint(voters, learners)) throw corruption(segment, record, "a member is voter and learner");
@@ -65,8 +68,9 @@ final class RecordDecoder {
         } catch (InvalidProtocolBufferException e) {
             throw corruption(segment, record, "record of type " + record.type() + " does not parse: " + e.getMessage());
         }
-        if (!message.getUnknownFields().asMap().isEmpty())
+        if (!message.getUnknownFields().asMap().isEmpty()) {
             throw corruption(segment, record, "record of type " + record.type() + " has an unknown field");
+        }
         return message;
     }
 

@@ -109,12 +109,16 @@ final class SegmentList implements Closeable {
 
     private void purge() {
         if (options.maxWals() == 0) return;
-        while (!released.isEmpty() && released.size() + locked.size() > options.maxWals())
+        while (!released.isEmpty() && released.size() + locked.size() > options.maxWals()) {
             purged.add(released.removeFirst());
+        }
         if (!purged.isEmpty()) options.background().execute(this::deletePurged);
     }
 
-    /** Deletes strictly the oldest first, because a WAL with a gap does not open. The next purge retries after a failure. */
+    /**
+     * Deletes strictly the oldest first, because a WAL with a gap does not open. The next purge retries after a
+     * failure.
+     */
     synchronized void deletePurged() {
         for (Path path; (path = purged.peek()) != null; purged.remove()) {
             failpoints.hit("wal-before-purge");

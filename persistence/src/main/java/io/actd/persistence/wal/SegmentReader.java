@@ -81,9 +81,7 @@ final class SegmentReader {
         long length = word & LENGTH_MASK;
         int padding = RecordFrame.padding(length);
         // A crash never tears the word itself.
-        if (!isWellFormed(word)) {
-            throw corruption("length word " + Long.toHexString(word) + " is malformed");
-        }
+        if (!isWellFormed(word)) throw corruption("length word " + Long.toHexString(word) + " is malformed");
         left -= RecordFrame.WORD_BYTES;
         return length + padding > left ? beyondEnd(length, left) : record((int) length, padding);
     }
@@ -218,8 +216,9 @@ final class SegmentReader {
     }
 
     /**
-     * Checks that a crash can explain the data after the last valid record. A batch with entries is durable before the next one is
-     * written, and its hard state follows its entries. So if an entry, a hard state and another entry follow, the gap was once durable.
+     * Checks that a crash can explain the data after the last valid record. A batch with entries is durable before the
+     * next one is written, and its hard state follows its entries. So if an entry, a hard state and another entry
+     * follow, the gap was once durable.
      */
     void requireOnlyOneBatchFollows() throws IOException {
         if (file.size - offset < RecordFrame.WORD_BYTES) return;
@@ -228,8 +227,9 @@ final class SegmentReader {
         // The payloads of records are skipped, because a client's value may look like records.
         for (long at = afterRecord(offset); at + RecordFrame.WORD_BYTES <= file.size; ) {
             int type = typeAt(at);
-            if (batchEnded && type == RecordFrame.ENTRY)
+            if (batchEnded && type == RecordFrame.ENTRY) {
                 throw corruption("a later batch follows at byte " + at + ", so this is not a torn write");
+            }
             entrySeen |= type == RecordFrame.ENTRY;
             batchEnded |= entrySeen && type == RecordFrame.STATE;
             at = type == 0 ? at + RecordFrame.WORD_BYTES : afterRecord(at);

@@ -68,16 +68,16 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * From now on, keeps the last {@link WalOptions#maxWals} segments readable, for a reader that is no peer. They would
-     * be on disk anyway. Thread-safe.
+     * From now on, keeps the last {@link WalOptions#maxWals} segments readable, for a reader that is no peer. They
+     * would be on disk anyway. Thread-safe.
      */
     public void retainSegments() {
         segments.retained = options.maxWals() > 0 ? options.maxWals() : WalOptions.DEFAULTS.maxWals();
     }
 
     /**
-     * Tells the WAL the current size of a snapshot in bytes. It retains up to that much for lagging peers, but no more than
-     * a quarter of the free disk space. Thread-safe.
+     * Tells the WAL the current size of a snapshot in bytes. It retains up to that much for lagging peers, but no more
+     * than a quarter of the free disk space. Thread-safe.
      */
     public void setSnapshotSize(LongSupplier bytes) {
         segments.snapshotBytes = bytes;
@@ -126,8 +126,9 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * Opens and reads an existing WAL. A torn tail is truncated after the segment has been backed up (spec FM-34). If an
-     * earlier copy of the WAL was restored over the directory, the segments that were created after the copy are set aside.
+     * Opens and reads an existing WAL. A torn tail is truncated after the segment has been backed up (spec FM-34). If
+     * an earlier copy of the WAL was restored over the directory, the segments that were created after the copy are set
+     * aside.
      *
      * @throws CorruptWalException for any other corruption; nothing is modified in that case
      * @throws WalWriteException if it cannot be read, or is open elsewhere

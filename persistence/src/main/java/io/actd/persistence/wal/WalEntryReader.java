@@ -52,8 +52,9 @@ public final class WalEntryReader {
         var extent = wal.extent();
         var position = positions.remove(from - 1);
         if (position == null
-                || position.segment() < extent.segments().getFirst().name().sequence())
+                || position.segment() < extent.segments().getFirst().name().sequence()) {
             position = startOf(extent, from - 1);
+        }
         if (position == null) return Result.EMPTY;
         var scan = new Scan(from, to, maxBytes);
         var crc = new Crc32c();
@@ -73,8 +74,9 @@ public final class WalEntryReader {
 
     private Result remember(Scan scan) {
         if (scan.entries.isEmpty()) return Result.EMPTY;
-        if (positions.size() >= MAX_CACHED_POSITIONS)
+        if (positions.size() >= MAX_CACHED_POSITIONS) {
             positions.remove(positions.keySet().iterator().next());
+        }
         positions.put(scan.entries.getLast().index(), scan.positions.getLast());
         return new Result(scan.ids.getFirst(), List.copyOf(scan.entries));
     }
@@ -83,8 +85,9 @@ public final class WalEntryReader {
     private static @Nullable Position startOf(Wal.Extent extent, long index) {
         Position start = null;
         for (var segment : extent.segments()) {
-            if (segment.name().firstIndex() <= index)
+            if (segment.name().firstIndex() <= index) {
                 start = new Position(segment.name().sequence(), 0, 0);
+            }
         }
         return start;
     }
@@ -119,8 +122,9 @@ public final class WalEntryReader {
                 switch (record.type()) {
                     case RecordFrame.ENTRY -> {
                         var entry = RecordDecoder.entry(segment.path(), record);
-                        if (ids.isEmpty() && entry.index() >= from)
+                        if (ids.isEmpty() && entry.index() >= from) {
                             return true; // a received snapshot has replaced them
+                        }
                         add(entry, new Position(segment.name().sequence(), record.offset(), before));
                     }
                     case RecordFrame.SNAPSHOT ->

@@ -20,8 +20,8 @@ import scala.jdk.javaapi.CollectionConverters;
  * <p>It serves one persistence id, {@value #PERSISTENCE_ID}, and blocks on a dedicated dispatcher, so its futures are
  * already complete when it returns them. Events are never serialized. Sequence numbers are not stored: the recovered
  * content is replayed once, as batches numbered from 1, and writes continue from there. Deletion is a no-op, because
- * snapshots release segments. A failed write or sync stops the persistent actor, and every later write fails too.
- * Pekko turns an exception that a method throws into a failed future.
+ * snapshots release segments. A failed write or sync stops the persistent actor, and every later write fails too. Pekko
+ * turns an exception that a method throws into a failed future.
  */
 public final class WalJournal extends AsyncWriteJournal {
     /** The only persistence id. */

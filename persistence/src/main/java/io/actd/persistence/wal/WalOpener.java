@@ -118,8 +118,8 @@ final class WalOpener {
     }
 
     /**
-     * Like {@link #scan(List, WalOptions)}, but first tries to do with the last one or two segments. The earlier ones are usually kept only
-     * for peers, and are verified when a peer needs them.
+     * Like {@link #scan(List, WalOptions)}, but first tries to do with the last one or two segments. The earlier ones
+     * are usually kept only for peers, and are verified when a peer needs them.
      */
     private ScanResult scanNeeded(List<Segment> segments, WalOptions options) throws IOException {
         for (int from = segments.size() - 1; from >= Math.max(1, segments.size() - 2); from--) {
@@ -128,7 +128,9 @@ final class WalOpener {
                 var result = scan(segments.subList(from, segments.size()), options);
                 // Under this condition, the WAL may delete the earlier segments at any time.
                 if (segments.get(from).name().firstIndex()
-                        < replay.finish(result.endBytes()).snapshot().index()) return result;
+                        < replay.finish(result.endBytes()).snapshot().index()) {
+                    return result;
+                }
             } catch (CorruptWalException e) {
                 // The snapshot record is in an earlier segment, or else the scan of all segments finds the error again.
             }
@@ -138,7 +140,9 @@ final class WalOpener {
         return scan(segments, options);
     }
 
-    /** Returns whether the names and sizes show that each segment but the last was completed and continued by the next. */
+    /**
+     * Returns whether the names and sizes show that each segment but the last was completed and continued by the next.
+     */
     private static boolean areFinishedAndConsecutive(List<Segment> segments, WalOptions options) throws IOException {
         for (int i = 0; i < segments.size() - 1; i++) {
             if (hasPreallocatedSize(segments.get(i), options)) return false;
@@ -173,8 +177,8 @@ final class WalOpener {
     }
 
     /**
-     * Returns whether a segment still has its preallocated size and unused space. No crash leaves a successor beside such
-     * a segment, because it is durably truncated to its last record first (spec FM-25).
+     * Returns whether a segment still has its preallocated size and unused space. No crash leaves a successor beside
+     * such a segment, because it is durably truncated to its last record first (spec FM-25).
      */
     private static boolean isUnfinished(ScanResult result, WalOptions options) throws IOException {
         return hasPreallocatedSize(result.segment(), options)
@@ -193,7 +197,8 @@ final class WalOpener {
     private void setAside(Segment segment) throws IOException {
         var aside = directory.resolve(segment.name() + BROKEN);
         LOG.warn(
-                "the WAL was rolled back to an earlier copy; renaming a later segment to {}. Keep it until the member serves the expected data",
+                "the WAL was rolled back to an earlier copy; renaming a later segment to"
+                        + " {}. Keep it until the member serves the expected data",
                 aside);
         segment.file().close();
         disk.delete(aside);
@@ -223,8 +228,9 @@ final class WalOpener {
      * is durable.
      */
     private void checkHeader(Path segment, long offset) {
-        if (!replay.isHeaderComplete())
+        if (!replay.isHeaderComplete()) {
             throw new CorruptWalException(segment, offset, "the head of the segment is missing");
+        }
     }
 
     /** Spec FM-34. */

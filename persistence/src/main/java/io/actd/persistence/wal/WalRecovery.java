@@ -42,8 +42,9 @@ public record WalRecovery(WalMetadata metadata, HardState hardState, SnapshotMet
         if (snapshot.index() > 0 || !hardState.equals(HardState.ZERO)) {
             batches.add(new WalBatch(List.of(), hardState, snapshot.index() > 0 ? snapshot : null, true));
         }
-        for (var part : Lists.partition(entries, maxEntries))
+        for (var part : Lists.partition(entries, maxEntries)) {
             batches.add(new WalBatch(List.copyOf(part), null, null, true));
+        }
         return batches;
     }
 }

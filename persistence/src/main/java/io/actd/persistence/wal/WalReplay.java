@@ -51,10 +51,12 @@ final class WalReplay {
 
     void accept(Valid record) throws IOException {
         var expected = expect;
-        if (expected == Expect.CRC && record.type() != RecordFrame.CRC)
+        if (expected == Expect.CRC && record.type() != RecordFrame.CRC) {
             throw corruption(record, "no checksum at the head");
-        if (expected == Expect.METADATA && record.type() != RecordFrame.METADATA)
+        }
+        if (expected == Expect.METADATA && record.type() != RecordFrame.METADATA) {
             throw corruption(record, "no metadata at the head");
+        }
         switch (record.type()) {
             case RecordFrame.METADATA -> metadata(record);
             case RecordFrame.ENTRY -> entry(record);
@@ -74,8 +76,9 @@ final class WalReplay {
     /** Returns the content of the WAL, which ends at {@code offset} of the current segment. */
     WalRecovery finish(long offset) {
         if (metadata == null) throw new CorruptWalException(path, offset, "no metadata");
-        if (snapshot == null)
+        if (snapshot == null) {
             throw new CorruptWalException(path, offset, "no snapshot record within the committed entries");
+        }
         long firstIndex =
                 entries.isEmpty() ? snapshot.index() + 1 : entries.getFirst().index();
         if (firstIndex > snapshot.index() + 1) {
@@ -111,8 +114,9 @@ final class WalReplay {
     private void snapshot(Valid record) throws IOException {
         var read = RecordDecoder.snapshot(path, record);
         var earlierTerm = snapshotTerms.putIfAbsent(read.index(), read.term());
-        if (earlierTerm != null && earlierTerm != read.term())
+        if (earlierTerm != null && earlierTerm != read.term()) {
             throw corruption(record, "snapshot at index " + read.index() + " has another term than before");
+        }
         if (read.index() <= hardState.commitIndex()) adopt(read);
         else uncommittedSnapshots.add(read);
     }

@@ -99,7 +99,9 @@ final class LargeWriteTest {
         flush();
     }
 
-    /** A few long keys are spilled during the write, and the tombstones of many short ones are computed by the flush. */
+    /**
+     * A few long keys are spilled during the write, and the tombstones of many short ones are computed by the flush.
+     */
     @Retention(RetentionPolicy.RUNTIME)
     @ParameterizedTest
     @CsvSource({"2000, 10000", MANY_KEYS + ", 0"})
@@ -207,8 +209,9 @@ final class LargeWriteTest {
         expected.add("PUT " + key(2_100, 0).toStringUtf8());
         txn.delete(KeyRange.of(key(10, 0), key(MANY_KEYS - 10, 0)), leased::add);
         for (int i = 10; i < MANY_KEYS - 10; i++) {
-            if (i < 2_000 || i == 2_100 || i >= 2_200)
+            if (i < 2_000 || i == 2_100 || i >= 2_200) {
                 expected.add("DELETE " + key(i, 0).toStringUtf8());
+            }
         }
         txn.put(key(20, 0), ByteString.EMPTY, 0);
         expected.add("PUT " + key(20, 0).toStringUtf8());
@@ -229,9 +232,10 @@ final class LargeWriteTest {
         var history = store.reader().history(revision, false);
         for (var rest = HistoryReader.Span.of(revision, revision); !rest.isEmpty(); ) {
             var page = history.read(rest, event -> 1, 777);
-            for (var change : page.changes())
+            for (var change : page.changes()) {
                 events.add(change.event().getType() + " "
                         + change.event().getKv().getKey().toStringUtf8());
+            }
             rest = page.rest();
         }
         return events;

@@ -173,8 +173,9 @@ final class MvccStoreModelTest {
                 var expected = expectedHashes.get(finished.revision());
                 keptHashes.put(finished.revision(), expected);
                 var kept = member.store.compactor().hashAt(finished.revision());
-                if (expected != null)
+                if (expected != null) {
                     assertEquals(expected.getFirst(), kept.orElseThrow().hash());
+                }
             }
         }
 

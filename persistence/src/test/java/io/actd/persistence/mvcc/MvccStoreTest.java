@@ -81,8 +81,9 @@ final class MvccStoreTest {
         delete("key4321");
         var visited = new ArrayList<String>();
         var all = member.store.index().keys(KeyRange.ofPrefix(ByteString.EMPTY));
-        for (var keys = all.ascendingWithHistoryAfter(revision); keys.next(); )
+        for (var keys = all.ascendingWithHistoryAfter(revision); keys.next(); ) {
             visited.add(new String(keys.key(), StandardCharsets.UTF_8));
+        }
         assertTrue(visited.containsAll(List.of("key1234", "key4321")));
         assertTrue(visited.size() < 500, visited.size() + " keys");
     }

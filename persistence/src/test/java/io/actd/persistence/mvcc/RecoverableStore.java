@@ -68,11 +68,8 @@ public final class RecoverableStore {
         } else {
             var txn = store.write();
             for (var op : command.ops) {
-                if (op.value() != null) {
-                    txn.put(op.range().key(), op.value(), op.lease());
-                } else {
-                    txn.delete(op.range());
-                }
+                if (op.value() != null) txn.put(op.range().key(), op.value(), op.lease());
+                else txn.delete(op.range());
             }
             txn.commit();
         }

@@ -28,7 +28,9 @@ public final class StoreFiles {
     private final BlobBackend.Sizes sizes;
     private long nanos;
 
-    /** Advances whenever it is read, so that work that is limited by time takes many steps, and always the same ones. */
+    /**
+     * Advances whenever it is read, so that work that is limited by time takes many steps, and always the same ones.
+     */
     private final Clock clock = new Clock() {
         @Override
         public long nanoTime() {

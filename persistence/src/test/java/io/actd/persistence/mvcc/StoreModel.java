@@ -33,11 +33,8 @@ public final class StoreModel {
         var keyValues = new TreeMap<ByteString, KeyValue>(ByteString.unsignedLexicographicalComparator());
         for (var change : changes) {
             if (change.main > atRevision) break;
-            if (change.deleted) {
-                keyValues.remove(change.kv.getKey());
-            } else {
-                keyValues.put(change.kv.getKey(), change.kv);
-            }
+            if (change.deleted) keyValues.remove(change.kv.getKey());
+            else keyValues.put(change.kv.getKey(), change.kv);
         }
         return keyValues;
     }

@@ -83,8 +83,9 @@ class DiskContractTest {
         var disk = kind.make();
         assertEquals(List.of(), disk.list(temporary.resolve("none")));
         disk.createDirectories(temporary.resolve("x"));
-        for (var name : List.of("b", "a", "c"))
+        for (var name : List.of("b", "a", "c")) {
             disk.open(temporary.resolve("x").resolve(name)).close();
+        }
         disk.rename(temporary.resolve("x/c"), temporary.resolve("x/a"));
         disk.syncDirectory(temporary.resolve("x"));
         assertEquals(List.of("a", "b"), disk.list(temporary.resolve("x")));

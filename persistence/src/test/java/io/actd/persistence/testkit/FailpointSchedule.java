@@ -54,12 +54,13 @@ public final class FailpointSchedule implements Failpoints.Schedule {
     }
 
     /**
-     * Reads the value of {@code ACTD_FAILPOINTS}: a list such as {@code wal-after-sync=halt(3),wal-before-write=sleep(50)}.
+     * Reads the value of {@code ACTD_FAILPOINTS}: a list such as
+     * {@code wal-after-sync=halt(3),wal-before-write=sleep(50)}.
      *
-     * <p>{@code halt} ends the process at once, without any shutdown work; {@code throw} throws {@link FailpointException}; {@code break}
-     * throws {@link FailpointError}; {@code sleep(N)} waits N milliseconds each time. {@code halt(N)}, {@code throw(N)} and
-     * {@code break(N)} act from the Nth time on. With {@code @FILE} at its end, a term acts and counts only while that file
-     * exists.
+     * <p>{@code halt} ends the process at once, without any shutdown work; {@code throw} throws
+     * {@link FailpointException}; {@code break} throws {@link FailpointError}; {@code sleep(N)} waits N milliseconds
+     * each time. {@code halt(N)}, {@code throw(N)} and {@code break(N)} act from the Nth time on. With {@code @FILE} at
+     * its end, a term acts and counts only while that file exists.
      *
      * @throws IllegalArgumentException if a term is none of these
      */

@@ -120,11 +120,8 @@ public final class MemoryBackend implements Backend {
         var records = records(record.bucket());
         var before = records.get(record.key());
         var value = record.value();
-        if (value == null && openViews == 0) {
-            records.remove(record.key());
-        } else {
-            records.put(record.key(), new Version(sequence, value, openViews == 0 ? null : before));
-        }
+        if (value == null && openViews == 0) records.remove(record.key());
+        else records.put(record.key(), new Version(sequence, value, openViews == 0 ? null : before));
         var old = before == null ? null : before.value;
         bytes += size(record.key(), value) - size(record.key(), old);
         return old;

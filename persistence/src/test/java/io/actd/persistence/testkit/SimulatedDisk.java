@@ -270,8 +270,9 @@ public final class SimulatedDisk implements Disk {
         var target = parentOf(to);
         var node = source.names().get(name(from));
         if (node == null) throw new NoSuchFileException(from.toString());
-        if (target.names().get(name(to)) instanceof SimulatedDirectory)
+        if (target.names().get(name(to)) instanceof SimulatedDirectory) {
             throw new IOException(to + ": directory exists");
+        }
         if (source == target) {
             source.change(name(from), name(to), node);
         } else {
@@ -442,8 +443,9 @@ public final class SimulatedDisk implements Disk {
 
         private void checkUsable() throws IOException {
             if (closed) throw new IOException(path + ": file is closed");
-            if (crashesAtOpen != crashes)
+            if (crashesAtOpen != crashes) {
                 throw new IOException(path + ": the process or the power ended while it was open");
+            }
         }
     }
 }

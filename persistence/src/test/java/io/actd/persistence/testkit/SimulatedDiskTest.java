@@ -135,7 +135,9 @@ class SimulatedDiskTest {
         }
     }
 
-    /** In one step: writes and syncs a file (until 10), writes it again, renames it and syncs the directory (until 20). */
+    /**
+     * In one step: writes and syncs a file (until 10), writes it again, renames it and syncs the directory (until 20).
+     */
     private void writeAndRename(Steps steps) throws IOException {
         disk = new SimulatedDisk(steps);
         disk.createDirectories(DIRECTORY);

@@ -177,8 +177,9 @@ final class SimulatedFile implements SimulatedNode {
                 case Change.Write(long position, byte[] bytes) -> {
                     for (long at = position; at < position + bytes.length; at = nextSector(at)) {
                         int length = (int) (Math.min(nextSector(at), position + bytes.length) - at);
-                        if (now < stops.computeIfAbsent(at / SECTOR_BYTES, s -> stop(changes.size(), random)))
+                        if (now < stops.computeIfAbsent(at / SECTOR_BYTES, s -> stop(changes.size(), random))) {
                             durable.put(at, bytes, (int) (at - position), length);
+                        }
                     }
                     if (now < sizeStops) durable.growTo(position + bytes.length);
                 }

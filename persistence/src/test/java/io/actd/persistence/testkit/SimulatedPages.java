@@ -25,8 +25,9 @@ final class SimulatedPages {
 
     boolean contentEquals(SimulatedPages other) {
         if (size != other.size) return false;
-        for (int p = 0; p < Math.max(pages.length, other.pages.length); p++)
+        for (int p = 0; p < Math.max(pages.length, other.pages.length); p++) {
             if (!Arrays.equals(orZeros(p), other.orZeros(p))) return false;
+        }
         return true;
     }
 

@@ -73,7 +73,9 @@ final class UnsyncedChanges<C> {
 
     private List<C> takeDurableAt(long nanos) {
         long upTo = Long.MIN_VALUE;
-        for (var sync : syncs) if (sync.endNanos <= nanos) upTo = Math.max(upTo, sync.startNanos);
+        for (var sync : syncs) {
+            if (sync.endNanos <= nanos) upTo = Math.max(upTo, sync.startNanos);
+        }
         if (upTo == Long.MIN_VALUE) return List.of();
         syncs.removeIf(sync -> sync.endNanos <= nanos);
         List<C> taken = new ArrayList<>();

@@ -80,8 +80,9 @@ class WalCorruptionTest {
     @ValueSource(ints = {24, 46, 110, 700})
     void lostSectorBeforeLaterBatches_isNotFromACrash(int payloadBytes) throws IOException {
         try (var wal = fixture.create(SMALL)) {
-            for (int i = 1; endOf(fixture.content(first)) < 7000; i++)
+            for (int i = 1; endOf(fixture.content(first)) < 7000; i++) {
                 wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, payloadBytes)));
+            }
         }
         var whole = fixture.content(first);
         for (int sector = 512; sector < 4096; sector += 512) {

@@ -128,8 +128,9 @@ class WalCrashTest {
             if (random.nextInt(15) == 0) return received(term + 1);
             long commit = hardState.commitIndex() + random.nextLong(last - hardState.commitIndex() + 1);
             var state = new HardState(term, term == hardState.currentTerm() ? hardState.votedFor() : 7, commit);
-            if (random.nextInt(5) == 0 && term == hardState.currentTerm() && hardState.commitIndex() > 0)
+            if (random.nextInt(5) == 0 && term == hardState.currentTerm() && hardState.commitIndex() > 0) {
                 return new WalBatch(List.of(), state, null, false);
+            }
             long from = commit + 1 + random.nextLong(last - commit + 1);
             var entries = new ArrayList<Entry>();
             for (long i = from, n = random.nextInt(1, 5); i < from + n; i++) {
@@ -176,8 +177,9 @@ class WalCrashTest {
 
         private static List<Entry> with(List<Entry> log, List<Entry> added) {
             var all = new ArrayList<>(log);
-            if (!added.isEmpty())
+            if (!added.isEmpty()) {
                 all.removeIf(e -> e.index() >= added.getFirst().index());
+            }
             all.addAll(added);
             return all;
         }
@@ -188,7 +190,9 @@ class WalCrashTest {
                 var one = some.get(i);
                 var other = others.get(i);
                 if (!one.id().equals(other.id())
-                        || !Arrays.equals(one.payload().bytes(), other.payload().bytes())) return false;
+                        || !Arrays.equals(one.payload().bytes(), other.payload().bytes())) {
+                    return false;
+                }
             }
             return true;
         }
@@ -207,8 +211,9 @@ class WalCrashTest {
                                     && found.hardState().votedFor() == hardState.votedFor()
                                     && found.hardState().commitIndex() <= hardState.commitIndex()),
                     () -> "hard state " + found.hardState() + ", acknowledged " + hardState);
-            if (isReceived(attempted))
+            if (isReceived(attempted)) {
                 assertTrue(snapshotMoved == newState, "snapshot and hard state take effect together");
+            }
             for (int count = attempted.entries().size(); count >= 0; count--) {
                 var possible = isReceived(attempted) && snapshotMoved
                         ? List.<Entry>of()

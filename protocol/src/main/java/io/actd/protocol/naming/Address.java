@@ -30,8 +30,9 @@ public record Address(String host, int port) {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("Addr is not HOST:PORT", e);
         }
-        if (!isIpAddress(parts.getHost()) && (text.startsWith("[") || !isHostName(parts.getHost())))
+        if (!isIpAddress(parts.getHost()) && (text.startsWith("[") || !isHostName(parts.getHost()))) {
             throw new IllegalArgumentException("the host is neither an IP address nor a host name");
+        }
         return new Address(parts.getHost(), parts.getPortOrDefault(0));
     }
 

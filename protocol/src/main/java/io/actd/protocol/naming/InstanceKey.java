@@ -25,9 +25,10 @@ public record InstanceKey(String service, String id) {
      * @throws IllegalArgumentException if the service is not a DNS name, or the address is not {@code HOST:PORT}
      */
     public static InstanceKey of(String service, String address) {
-        if (!NAME.matcher(service).matches())
+        if (!NAME.matcher(service).matches()) {
             throw new IllegalArgumentException("a service name consists of letters, digits, \"-\" and \"_\", "
                     + "in labels of up to 63 characters that \".\" separates: \"" + service + "\"");
+        }
         if (!Address.isHostAndPort(address)) throw new IllegalArgumentException("\"" + address + "\" is not HOST:PORT");
         return new InstanceKey(service, address);
     }

@@ -64,11 +64,16 @@ public final class InstanceValue {
         return address;
     }
 
-    /** Returns the metadata. Values other than strings appear as JSON text, and anything but an object under the empty name. */
+    /**
+     * Returns the metadata. Values other than strings appear as JSON text, and anything but an object under the empty
+     * name.
+     */
     public static Map<String, String> metadata(String value) {
         JsonElement metadata = JsonNull.INSTANCE;
         if (parseJson(value) instanceof JsonObject fields) {
-            for (var name : fields.keySet()) if (name.equalsIgnoreCase("Metadata")) metadata = fields.get(name);
+            for (var name : fields.keySet()) {
+                if (name.equalsIgnoreCase("Metadata")) metadata = fields.get(name);
+            }
         }
         if (metadata.isJsonNull()) return Map.of();
         if (!(parseJson(text(metadata)) instanceof JsonObject entries)) return Map.of("", text(metadata));

@@ -45,15 +45,11 @@ public final class Invariant {
      * @throws ViolationError if the condition does not hold
      */
     public static void check(boolean condition, String name, Object... values) {
-        if (!condition) {
-            throw violation("invariant " + name + " broken: " + Arrays.toString(values));
-        }
+        if (!condition) throw violation("invariant " + name + " broken: " + Arrays.toString(values));
     }
 
     /** Like {@link #check(boolean, String, Object...)} for two numbers, without boxing while the condition holds. */
     public static void check(boolean condition, String name, long a, long b) {
-        if (!condition) {
-            throw violation("invariant " + name + " broken: [" + a + ", " + b + "]");
-        }
+        if (!condition) throw violation("invariant " + name + " broken: [" + a + ", " + b + "]");
     }
 }

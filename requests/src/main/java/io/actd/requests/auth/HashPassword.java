@@ -18,11 +18,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Replaces the password of a command by its hash, so that only the hash is replicated (spec A-6, A-7). Only a caller who may send
- * the command can make the member compute one.
+ * Replaces the password of a command by its hash, so that only the hash is replicated (spec A-6, A-7). Only a caller
+ * who may send the command can make the member compute one.
  *
- * <p>It also rejects a credential that the command would ignore. The command cannot do that, because the entries of etcd and of older
- * members must keep their effect.
+ * <p>It also rejects a credential that the command would ignore. The command cannot do that, because the entries of
+ * etcd and of older members must keep their effect.
  *
  * @param givenHash the caller's own hash in Base64, or empty
  * @param noPassword whether the user has the option {@code no_password}

@@ -26,7 +26,10 @@ import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.RootOperation;
 import java.util.concurrent.CompletionStage;
 
-/** A change to the cluster, which needs root. A response with members lists them as they are afterwards (spec M-1, M-12). */
+/**
+ * A change to the cluster, which needs root. A response with members lists them as they are afterwards (spec M-1,
+ * M-12).
+ */
 public interface ClusterChange extends Procedure, RootOperation {
     @Override
     default Policy policy() {

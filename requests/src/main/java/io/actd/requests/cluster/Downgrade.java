@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /**
- * Validates, starts or cancels a downgrade of the version that the cluster reports (spec MT-16). As in etcd, the request is validated
- * only after the permission is checked.
+ * Validates, starts or cancels a downgrade of the version that the cluster reports (spec MT-16). As in etcd, the
+ * request is validated only after the permission is checked.
  */
 public record Downgrade(DowngradeRequest request) implements ClusterChange {
     /** {@code 3.6} or {@code 3.6.0}, the latter with an optional suffix as in {@code 3.6.0-rc.1}. */

@@ -9,7 +9,10 @@ import io.actd.requests.ResponseWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A watch response whose events are in memory. Only its head is encoded for this stream; all streams share the events' encoding. */
+/**
+ * A watch response whose events are in memory. Only its head is encoded for this stream; all streams share the events'
+ * encoding.
+ */
 record EventsBody(OutgoingResponse.InMemory response) implements ResponseBody {
     @Override
     public Message message() {

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A large watch response, which is read from the store and handed to its connection in parts of {@link #CHUNK_BYTES}.
  *
- * <p>A client that stops reading a {@link DeferredWatchResponse} holds one part, even in the middle of a large value: the encoded event
- * is only softly reachable, and is read again if the garbage collector has cleared it. Streams that send the same event at the same
- * time share its encoding.
+ * <p>A client that stops reading a {@link DeferredWatchResponse} holds one part, even in the middle of a large value:
+ * the encoded event is only softly reachable, and is read again if the garbage collector has cleared it. Streams that
+ * send the same event at the same time share its encoding.
  */
 record StoredEvents(DeferredWatchResponse response, Call call) implements ResponseBody.Streamed {
     private record EventId(ResponseFormat encoding, long revision, int sub, boolean hasPrevKv) {}

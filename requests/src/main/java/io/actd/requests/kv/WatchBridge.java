@@ -32,11 +32,12 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects one Watch RPC to its {@link WatchStream}. The stage passes the client's requests to that actor, and emits nothing: the actor
- * writes its responses itself, one batch at a time, and so learns how fast the client reads (spec W-32).
+ * Connects one Watch RPC to its {@link WatchStream}. The stage passes the client's requests to that actor, and emits
+ * nothing: the actor writes its responses itself, one batch at a time, and so learns how fast the client reads (spec
+ * W-32).
  *
- * <p>The stream and each of its watches are charged to the caller's memory. A watch is charged from the arrival of its request until
- * it is cancelled.
+ * <p>The stream and each of its watches are charged to the caller's memory. A watch is charged from the arrival of its
+ * request until it is cancelled.
  *
  * <p>The client's half-close does not close the stream (spec W-34). However the RPC terminates, the actor receives
  * {@link WatchStream.Closed} once, even if it is created only afterwards.
@@ -125,8 +126,9 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
                 return;
             }
             opened.thenAccept(onOpened::invoke);
-            if (resumable)
+            if (resumable) {
                 call.drainBeforeFailure(end -> opened.thenAccept(ref -> ref.tell(new WatchStream.Drain(end))));
+            }
             call.member().watchHub().tell(new WatchHub.Open(this, opened));
         }
 
@@ -141,12 +143,13 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
         @Override
         public void send(List<OutgoingResponse> responses) {
             var bodies = new ArrayList<ResponseBody>(responses.size());
-            for (var response : responses)
+            for (var response : responses) {
                 bodies.add(
                         switch (response) {
                             case OutgoingResponse.InMemory inMemory -> new EventsBody(inMemory);
                             case DeferredWatchResponse deferred -> new StoredEvents(deferred, call);
                         });
+            }
             writer.apply(bodies).whenComplete((written, failure) -> {
                 if (failure == null) opened.thenAccept(ref -> ref.tell(new WatchStream.Delivered()));
                 else onFailed.invoke(failure);

@@ -26,8 +26,8 @@ public record WatchKeys(WatchRequest request) implements StreamOperation, Simple
     }
 
     /**
-     * Serves a stream of requests. A request that is denied cancels its watch, and leaves the stream open. A gRPC client gets the
-     * responses straight from the watch actor. For any other caller, the flow emits them.
+     * Serves a stream of requests. A request that is denied cancels its watch, and leaves the stream open. A gRPC
+     * client gets the responses straight from the watch actor. For any other caller, the flow emits them.
      */
     public static Flow<WatchRequest, ResponseBody, NotUsed> serve(Call call) {
         return connect(call, true);

@@ -22,11 +22,11 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the leases of one stream concurrently, so that they share a confirmation of the leader, and emits the outcomes in the
- * order of the requests (spec L-10).
+ * Renews the leases of one stream concurrently, so that they share a confirmation of the leader, and emits the outcomes
+ * in the order of the requests (spec L-10).
  *
- * <p>Unlike {@code mapAsync}, it takes its parallelism from a memory budget: without memory the stream slows down to one request
- * at a time, and does not fail. An error also waits for the responses before it (spec L-15).
+ * <p>Unlike {@code mapAsync}, it takes its parallelism from a memory budget: without memory the stream slows down to
+ * one request at a time, and does not fail. An error also waits for the responses before it (spec L-15).
  */
 final class KeepAlivePipeline extends FlowStage<LeaseKeepAliveRequest, ResponseBody> {
     /** The heap of a renewal, from its request until its response is pulled. */
@@ -65,9 +65,11 @@ final class KeepAlivePipeline extends FlowStage<LeaseKeepAliveRequest, ResponseB
 
         @Override
         public void onPush() {
-            if (free || streamMemory.tryGrowTo(StreamOperation.STREAM_BYTES))
+            if (free || streamMemory.tryGrowTo(StreamOperation.STREAM_BYTES)) {
                 pending.add(call.execute(new LeaseKeepAlive(grab(in)), Message.class));
-            else pending.add(CompletableFuture.failedFuture(new RpcException(EtcdError.TOO_MANY_REQUESTS)));
+            } else {
+                pending.add(CompletableFuture.failedFuture(new RpcException(EtcdError.TOO_MANY_REQUESTS)));
+            }
             advance();
         }
 
@@ -110,8 +112,9 @@ final class KeepAlivePipeline extends FlowStage<LeaseKeepAliveRequest, ResponseB
                     .whenComplete((all, failure) -> {
                         renewalMemory.close();
                         streamMemory.close();
-                        if (free)
+                        if (free) {
                             WITH_FREE_STREAM.get(call).remove(call.caller().connection());
+                        }
                     });
         }
     }

@@ -25,7 +25,9 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
     /** The permissions for more keys than this are checked on a pool. */
     private static final int MAX_INLINE_KEYS = 64;
 
-    /** Returns one response for each request, in order (spec L-10). The client's half-close completes the stream (L-15). */
+    /**
+     * Returns one response for each request, in order (spec L-10). The client's half-close completes the stream (L-15).
+     */
     public static Flow<LeaseKeepAliveRequest, ResponseBody, NotUsed> serve(Call call) {
         return Flow.fromGraph(new KeepAlivePipeline(call));
     }
@@ -45,8 +47,9 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
 
     @Override
     public CompletionStage<Message> execute(Call call) {
-        if (call.permissions().isRoot() || Iterables.size(firstKeys(call.state())) < MAX_INLINE_KEYS)
+        if (call.permissions().isRoot() || Iterables.size(firstKeys(call.state())) < MAX_INLINE_KEYS) {
             return renew(call);
+        }
         return call.processor()
                 .scheduler()
                 .submit(call, Work.CHUNK, () -> {

@@ -17,8 +17,8 @@ import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A question to the lessor, which orders it after earlier writes and bounds its response. The permissions for keys are checked on a
- * pool, because there may be many.
+ * A question to the lessor, which orders it after earlier writes and bounds its response. The permissions for keys are
+ * checked on a pool, because there may be many.
  */
 public interface LeaseQuery extends Procedure, UserOperation {
     @Override
@@ -67,8 +67,9 @@ public interface LeaseQuery extends Procedure, UserOperation {
         @Override
         public CompletionStage<Message> execute(Call call) {
             var caller = call.permissions();
-            if (!caller.isRoot())
+            if (!caller.isRoot()) {
                 LeaseTable.of(call.state()).all().forEach(lease -> caller.requireLeaseRead(lease.leaseId()));
+            }
             return call.processor()
                     .scheduler()
                     .leaseLists()

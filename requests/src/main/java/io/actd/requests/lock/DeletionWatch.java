@@ -53,9 +53,11 @@ final class DeletionWatch implements WatchResponseSink {
             boolean deleted = hasEvents || (response.getCreated() && !allExist.getAsBoolean());
             if (!deleted && !response.getCanceled()) continue;
             close();
-            if (WaitQueues.isRejected(response))
+            if (WaitQueues.isRejected(response)) {
                 deletion.completeExceptionally(WaitQueues.failure(response.getCancelReason()));
-            else deletion.complete(Done.getInstance());
+            } else {
+                deletion.complete(Done.getInstance());
+            }
         }
     }
 

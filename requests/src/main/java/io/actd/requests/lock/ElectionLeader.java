@@ -42,8 +42,9 @@ public record ElectionLeader(LeaderRequest request, boolean required) implements
             if (key == null) return Result.of(LeaderResponse.newBuilder().setHeader(header));
             header = state.header();
             var leader = state.store().getAt(key, header.getRevision()); // null if it was deleted meanwhile
-            if (leader != null)
+            if (leader != null) {
                 return Result.of(LeaderResponse.newBuilder().setHeader(header).setKv(leader));
+            }
         }
     }
 }

@@ -47,7 +47,8 @@ final class LockWaiter {
     /**
      * The caller's key is the oldest in the queue.
      *
-     * @param header the header of the read that confirmed it, or of the transaction if there was no older key to wait for
+     * @param header the header of the read that confirmed it, or of the transaction if there was no older key to wait
+     *     for
      */
     record Acquired(QueueEntry entry, ResponseHeader header) {}
 

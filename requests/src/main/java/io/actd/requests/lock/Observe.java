@@ -47,7 +47,10 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
     }
 
     private record Observer(ByteString name, Call call, MemoryBudgets.Reservation memory) {
-        /** Reserves memory for the stream, the nested stream that follows a leader, the name, and that leader's key-value. */
+        /**
+         * Reserves memory for the stream, the nested stream that follows a leader, the name, and that leader's
+         * key-value.
+         */
         void reserve(long leaderBytes) {
             EtcdError.TOO_MANY_REQUESTS.throwIf(
                     !memory.tryGrowTo(2 * StreamOperation.STREAM_BYTES + 3L * name.size() + leaderBytes));

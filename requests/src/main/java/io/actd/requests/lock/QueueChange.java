@@ -29,7 +29,10 @@ import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 
-/** A change to the queue of a lock or an election. It consists of commands, each of which is validated and has its own cost. */
+/**
+ * A change to the queue of a lock or an election. It consists of commands, each of which is validated and has its own
+ * cost.
+ */
 public interface QueueChange extends Procedure, SimpleOperation {
 
     /**

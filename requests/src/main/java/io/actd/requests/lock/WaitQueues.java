@@ -65,7 +65,10 @@ final class WaitQueues {
         return new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, text));
     }
 
-    /** Runs a write with the given lease. If that is 0, it grants a lease, and revokes it again if the write is rejected. */
+    /**
+     * Runs a write with the given lease. If that is 0, it grants a lease, and revokes it again if the write is
+     * rejected.
+     */
     static <T> CompletionStage<T> withLease(long leaseId, Call call, LongFunction<CompletionStage<T>> write) {
         if (leaseId != 0) return write.apply(leaseId);
         var grant = new LeaseGrant(
@@ -75,8 +78,9 @@ final class WaitQueues {
     }
 
     private static <T> CompletionStage<T> revoke(long leaseId, Call call, RpcException failure) {
-        if (failure.status().code() == EtcdError.TIMEOUT.code() || failure.is(EtcdError.DEADLINE_EXCEEDED))
+        if (failure.status().code() == EtcdError.TIMEOUT.code() || failure.is(EtcdError.DEADLINE_EXCEEDED)) {
             throw failure; // the write may still be applied
+        }
         var revoke =
                 new LeaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build());
         return call.execute(revoke, Message.class).handle((revoked, ignored) -> {

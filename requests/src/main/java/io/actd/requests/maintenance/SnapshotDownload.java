@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams the store as an etcd snapshot file (spec MT-13). The snapshot contains everything applied before the call. It does not
- * block writes, Raft or other reads: it reads one flushed state as bulk work.
+ * Streams the store as an etcd snapshot file (spec MT-13). The snapshot contains everything applied before the call. It
+ * does not block writes, Raft or other reads: it reads one flushed state as bulk work.
  */
 public record SnapshotDownload(SnapshotRequest request) implements StreamOperation, RootOperation {
     private static final Logger log = LoggerFactory.getLogger(SnapshotDownload.class);

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The memory budgets as one client sees them on one connection. Each {@link ConnectionShare} keeps it from using up the memory of
- * others. A member has one root view, from which it derives all others. Thread-safe.
+ * The memory budgets as one client sees them on one connection. Each {@link ConnectionShare} keeps it from using up the
+ * memory of others. A member has one root view, from which it derives all others. Thread-safe.
  */
 public final class ClientMemory {
     private record Owner(Object client, Object connection, boolean privileged) {}
 
     /**
-     * What all views of a member have in common. The values of {@code views} and {@code clients} are weak, so an entry stays only
-     * while somebody holds its share.
+     * What all views of a member have in common. The values of {@code views} and {@code clients} are weak, so an entry
+     * stays only while somebody holds its share.
      */
     private record Member(
             MemoryBudgets budgets,

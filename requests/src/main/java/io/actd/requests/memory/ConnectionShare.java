@@ -5,14 +5,14 @@ import io.actd.persistence.environment.MemoryBudgets.Budget;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What one client may use of a budget on one connection. The limits are dynamic thresholds (Choudhury and Hahne, 1998): they are
- * fractions of what the others leave, so something always stays free.
+ * What one client may use of a budget on one connection. The limits are dynamic thresholds (Choudhury and Hahne, 1998):
+ * they are fractions of what the others leave, so something always stays free.
  *
  * <ul>
  *   <li>A client may use 7/8 of what the other clients leave, however many connections it has.
  *   <li>A connection may use 6/7 of what the client's other connections leave of that: alone, 3/4 of the budget.
- *   <li>If those are used up, a connection that holds little borrows from a reserve beyond the limit, of which a client again gets
- *       7/8. Privileged requests have a reserve of their own.
+ *   <li>If those are used up, a connection that holds little borrows from a reserve beyond the limit, of which a client
+ *       again gets 7/8. Privileged requests have a reserve of their own.
  * </ul>
  *
  * <p>Thread-safe. Concurrent small requests may exceed a threshold by their size.

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Runs blocking tasks on a number of threads, in fair order, and charges each flow for the time that its tasks take. Thread-safe. */
+/**
+ * Runs blocking tasks on a number of threads, in fair order, and charges each flow for the time that its tasks take.
+ * Thread-safe.
+ */
 public final class FairPool {
     /** What a task costs beyond its measured time. */
     private static final long DISPATCH_NANOS = 10_000;
@@ -25,7 +28,9 @@ public final class FairPool {
         this.clock = clock;
     }
 
-    /** Returns a future that completes after the task, or fails with {@link OverloadException} instead of running it. */
+    /**
+     * Returns a future that completes after the task, or fails with {@link OverloadException} instead of running it.
+     */
     public <T> CompletableFuture<T> submit(Requester requester, Supplier<T> task) {
         var result = new CompletableFuture<T>();
         // Dependent stages, which encode the response, also run on the thread and are charged.

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An asynchronous semaphore whose waiters are in a {@link FairQueue}. A request of any size is admitted while the limit is not reached.
- * Each waiter belongs to a call that has reserved memory, which bounds the queue. Thread-safe.
+ * An asynchronous semaphore whose waiters are in a {@link FairQueue}. A request of any size is admitted while the limit
+ * is not reached. Each waiter belongs to a call that has reserved memory, which bounds the queue. Thread-safe.
  */
 public final class FairSemaphore {
     /** How long a request without a deadline may wait. */
@@ -53,7 +53,10 @@ public final class FairSemaphore {
         this.clock = clock;
     }
 
-    /** Starts a task when it has a permit, and releases that when the task completes. Fails with {@link OverloadException} if none comes in time. */
+    /**
+     * Starts a task when it has a permit, and releases that when the task completes. Fails with
+     * {@link OverloadException} if none comes in time.
+     */
     public <T> CompletableFuture<T> run(Requester requester, Supplier<CompletableFuture<T>> task) {
         CompletableFuture<?> turn = tryAcquire(1)
                 ? CompletableFuture.completedFuture(null)
@@ -93,8 +96,8 @@ public final class FairSemaphore {
     }
 
     /**
-     * Returns the error for a request that would wait too long in this flow, or null. Under lasting overload every request waits for as long
-     * as this check allows, so it must leave time to execute.
+     * Returns the error for a request that would wait too long in this flow, or null. Under lasting overload every
+     * request waits for as long as this check allows, so it must leave time to execute.
      */
     synchronized @Nullable OverloadException overload(Flow flow, long remainingNanos) {
         long nanos = expectedWaitNanos(waiters.itemsOf(flow));

@@ -10,8 +10,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the commands of clients to the Raft log. Small, large and long commands each have their own share of it. The member's own commands,
- * such as the expiry of a lease, need no admission. Thread-safe.
+ * Admits the commands of clients to the Raft log. Small, large and long commands each have their own share of it. The
+ * member's own commands, such as the expiry of a lease, need no admission. Thread-safe.
  */
 public final class LogAdmission {
     private static final long LARGE_COST = 64 << 10;
@@ -38,8 +38,8 @@ public final class LogAdmission {
     }
 
     /**
-     * Returns a permit when it is the command's turn, which is at once if the log has room. The caller must release it. The future
-     * fails with {@link OverloadException} if the turn does not come in time.
+     * Returns a permit when it is the command's turn, which is at once if the log has room. The caller must release it.
+     * The future fails with {@link OverloadException} if the turn does not come in time.
      *
      * @param bytes the size of the command
      * @param isLong whether applying it takes more time than its size suggests
@@ -52,7 +52,10 @@ public final class LogAdmission {
                 .thenApply(turn -> new Permit(requester, share, cost));
     }
 
-    /** Returns the error with which {@link #admit} would reject a small command now, or null. It needs only the head of the request. */
+    /**
+     * Returns the error with which {@link #admit} would reject a small command now, or null. It needs only the head of
+     * the request.
+     */
     public @Nullable OverloadException overload(Flow flow, long remainingNanos) {
         return small.overload(flow, remainingNanos);
     }
@@ -86,7 +89,8 @@ public final class LogAdmission {
          * Lets the next command in. Returns how long the permit was held, in nanoseconds; 0 if it was released before.
          *
          * @param applied whether the command has certainly gone through the log, so that its latency counts
-         * @param applyNanos how long it has occupied the applier, which excludes its time in queues, replication and elections
+         * @param applyNanos how long it has occupied the applier, which excludes its time in queues, replication and
+         *     elections
          */
         public long release(boolean applied, long applyNanos) {
             if (released) return 0;
@@ -94,7 +98,7 @@ public final class LogAdmission {
             long now = clock.nanoTime();
             long heldNanos = now - startNanos;
             long entries = member.state().appliedIndex() - startIndex;
-            if (share == small && applied)
+            if (share == small && applied) {
                 window.onApplied(
                         cost,
                         startNanos,
@@ -102,13 +106,16 @@ public final class LogAdmission {
                         entries
                                 / Math.max(
                                         1, member.state().membership().voters().size()));
+            }
             if (share == bulk) bulk.charge(requester::flow, heldNanos);
             // While others write too, they get the applier for as long as this command had it.
             if (share == bulk
                     && applyNanos > 0
-                    && Math.max(entries, member.status().commitIndex() - startIndex) > 1)
+                    && Math.max(entries, member.status().commitIndex() - startIndex) > 1) {
                 clock.schedule(Duration.ofNanos(applyNanos), () -> bulk.release(cost));
-            else share.release(cost);
+            } else {
+                share.release(cost);
+            }
             return heldNanos;
         }
     }

@@ -4,10 +4,11 @@ import io.actd.persistence.environment.Clock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much of this member's small commands may be in the log without being applied. The log is first in, first out, so whatever waits in it
- * delays all clients; what waits before it can be ordered fairly. Like BBR's congestion window, the limit is a small multiple of the
- * throughput times the latency without queuing, so it grows with the distance between the members and the time of an fsync. Only a full
- * window shows what the log can do, so a quiet time does not close it. Thread-safe.
+ * How much of this member's small commands may be in the log without being applied. The log is first in, first out, so
+ * whatever waits in it delays all clients; what waits before it can be ordered fairly. Like BBR's congestion window,
+ * the limit is a small multiple of the throughput times the latency without queuing, so it grows with the distance
+ * between the members and the time of an fsync. Only a full window shows what the log can do, so a quiet time does not
+ * close it. Thread-safe.
  */
 final class LogWindow {
     /** The CPU time of any command, expressed in the bytes of a value that take as long. */
@@ -19,10 +20,16 @@ final class LogWindow {
     /** Queuing that is always accepted, because larger batches take less CPU time. */
     private static final long ACCEPTED_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** If nothing is applied for this long, the waiting commands are admitted, so that they fail with etcd's timeouts (spec OP-61). */
+    /**
+     * If nothing is applied for this long, the waiting commands are admitted, so that they fail with etcd's timeouts
+     * (spec OP-61).
+     */
     static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The time constant with which the base latency decays. A value from a slow phase would otherwise keep the log long for good. */
+    /**
+     * The time constant with which the base latency decays. A value from a slow phase would otherwise keep the log long
+     * for good.
+     */
     private static final double DECAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Few commands move the base latency as far in this time as many would. */
@@ -79,8 +86,9 @@ final class LogWindow {
         long latency = nowNanos - startNanos;
         minNanos = Math.min(minNanos, latency);
         // The limit of each sample keeps one pause from opening the window.
-        if (entriesPerMember <= 2 * MIN_COMMANDS)
+        if (entriesPerMember <= 2 * MIN_COMMANDS) {
             baseNanos += (Math.min((double) latency, 2 * baseNanos) - baseNanos) * weight;
+        }
         baseNanos = Math.max(baseNanos, (double) Math.max(1, minNanos));
 
         intervalCost += cost;
@@ -88,8 +96,9 @@ final class LogWindow {
         long elapsed = nowNanos - intervalStartNanos;
         if (elapsed < targetNanos) return;
         long wanted = (long) (intervalCost * targetNanos / elapsed);
-        if (!fullInInterval || idleNanos > targetNanos)
+        if (!fullInInterval || idleNanos > targetNanos) {
             wanted = Math.max(wanted, (long) (COMMAND_COST * targetNanos / ASSUMED_COMMAND_NANOS));
+        }
         limit = Math.clamp(Math.max(wanted, limit - limit / 8), MIN_COMMANDS * COMMAND_COST, maxCost);
         baseNanos /= 1 + (elapsed - Math.max(0, idleNanos)) / DECAY_NANOS;
         intervalStartNanos = nowNanos;

@@ -22,8 +22,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that wait for memory of one budget: in order on each connection, and the connections in turn. The shares of the budget
- * divide its bytes fairly. This is no {@link FairQueue}, because a waiter whose own share is used up must not hold up the next one.
+ * The calls that wait for memory of one budget: in order on each connection, and the connections in turn. The shares of
+ * the budget divide its bytes fairly. This is no {@link FairQueue}, because a waiter whose own share is used up must
+ * not hold up the next one.
  *
  * <p>Each waiter is accounted for in another budget, which bounds the queue. Thread-safe.
  */
@@ -57,7 +58,8 @@ public final class MemoryQueue {
 
     /**
      * Returns a future that completes right after {@code tryAcquire} has succeeded, on the same thread. It fails with
-     * {@link OverloadException} if the client cannot wait any longer, or has gone. Completing it from outside leaves the queue.
+     * {@link OverloadException} if the client cannot wait any longer, or has gone. Completing it from outside leaves
+     * the queue.
      */
     public CompletableFuture<?> await(Requester requester, ConnectionShare share, BooleanSupplier tryAcquire) {
         var entry = new Entry(new Waiter(requester, requester.flow(), clock), share, tryAcquire);
@@ -107,11 +109,12 @@ public final class MemoryQueue {
         synchronized (this) {
             round = new ArrayDeque<>(waiters.keySet());
         }
-        if (!round.isEmpty() && listening.compareAndSet(false, true))
+        if (!round.isEmpty() && listening.compareAndSet(false, true)) {
             budget.onNextRelease(() -> {
                 listening.set(false);
                 dispatchSoon();
             });
+        }
         // While a connection without memory waits, the busy ones of its client get none. Their small requests would
         // starve a large one.
         var yielding = new HashSet<Client>();

@@ -1,6 +1,9 @@
 package io.actd.requests.scheduler;
 
-/** The call on whose behalf a task waits. The methods are called only if it has to wait, on any thread, and must be quick. */
+/**
+ * The call on whose behalf a task waits. The methods are called only if it has to wait, on any thread, and must be
+ * quick.
+ */
 public interface Requester {
     /** Returns a requester without a deadline that never goes away. */
     static Requester of(Flow flow) {

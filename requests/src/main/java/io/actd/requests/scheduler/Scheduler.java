@@ -14,8 +14,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * The resources for which the calls of one member queue: the Raft log, the lessor, the memory for responses, and a pool for each kind of {@link Operation.Work}, so that a short
- * read never waits for a long one. Nothing queues while its resource has room. Thread-safe.
+ * The resources for which the calls of one member queue: the Raft log, the lessor, the memory for responses, and a pool
+ * for each kind of {@link Operation.Work}, so that a short read never waits for a long one. Nothing queues while its
+ * resource has room. Thread-safe.
  */
 public final class Scheduler {
     private static final int MAX_LEASE_LOOKUPS = 1024;
@@ -52,7 +53,10 @@ public final class Scheduler {
         pools.put(Operation.Work.SCAN, new FairPool(1, member.blockingExecutor(), clock));
     }
 
-    /** Returns the turns for questions to the lessor about one lease. Without them a flood would delay the keep-alives in its mailbox. */
+    /**
+     * Returns the turns for questions to the lessor about one lease. Without them a flood would delay the keep-alives
+     * in its mailbox.
+     */
     public FairSemaphore leaseLookups() {
         return leaseLookups;
     }
@@ -71,14 +75,17 @@ public final class Scheduler {
         return replies;
     }
 
-    /** Runs work other than a lookup in its turn. The future fails with {@link OverloadException} if that does not come in time. */
+    /**
+     * Runs work other than a lookup in its turn. The future fails with {@link OverloadException} if that does not come
+     * in time.
+     */
     public <T> CompletableFuture<T> submit(Requester requester, Operation.Work work, Supplier<T> task) {
         return pool(work).submit(requester, task);
     }
 
     /**
-     * Returns the executor for the later steps of a call, which rejects nothing. A call should have one task at a time. The chunks of a large
-     * response are bulk work, whatever the class of its request.
+     * Returns the executor for the later steps of a call, which rejects nothing. A call should have one task at a time.
+     * The chunks of a large response are bulk work, whatever the class of its request.
      */
     public Executor executor(Requester requester, Operation.Work work) {
         Supplier<Flow> flow = () -> {

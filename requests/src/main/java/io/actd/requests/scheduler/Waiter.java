@@ -29,8 +29,8 @@ final class Waiter {
     }
 
     /**
-     * Returns whether the client has gone, or has less than a tenth of its time left. A task that starts so late would use the resource and
-     * still miss its deadline. Without a deadline it waits for {@code maxNanos}.
+     * Returns whether the client has gone, or has less than a tenth of its time left. A task that starts so late would
+     * use the resource and still miss its deadline. Without a deadline it waits for {@code maxNanos}.
      */
     boolean isExpired(long maxNanos) {
         long remaining = requester.remainingNanos();

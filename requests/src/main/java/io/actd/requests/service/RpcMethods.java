@@ -60,8 +60,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The API of a member: the operation of each method, and its paths in the JSON gateway (spec wire.md §1). The core's methods are listed
- * here, and extensions add theirs.
+ * The API of a member: the operation of each method, and its paths in the JSON gateway (spec wire.md §1). The core's
+ * methods are listed here, and extensions add theirs.
  */
 public final class RpcMethods {
     private static final List<RpcMethod<?>> CORE = new ArrayList<>();
@@ -164,8 +164,9 @@ public final class RpcMethods {
             var service =
                     methods.services.computeIfAbsent(name.getService().getFullName(), absent -> new LinkedHashMap<>());
             var replaced = service.put(name.getName(), method);
-            if (replaced != null && !CORE.contains(replaced))
+            if (replaced != null && !CORE.contains(replaced)) {
                 throw new IllegalArgumentException(name.getFullName() + " is served twice");
+            }
             var paths = replaced == null ? method.jsonPaths() : replaced.jsonPaths();
             for (var path : paths) methods.byJsonPath.put(path, method);
         }
@@ -179,7 +180,9 @@ public final class RpcMethods {
                 .toList();
     }
 
-    /** Returns the methods of a service, such as {@code etcdserverpb.KV}, by name; empty if there is no such service. */
+    /**
+     * Returns the methods of a service, such as {@code etcdserverpb.KV}, by name; empty if there is no such service.
+     */
     public Map<String, RpcMethod<?>> of(String service) {
         return Collections.unmodifiableMap(services.getOrDefault(service, Map.of()));
     }

@@ -30,8 +30,9 @@ class ClientMemoryTest {
         long usedBytes = -memory.of(MvccStore.CACHE).limitBytes(); // outside the heap
         for (var budget : EnumSet.complementOf(EnumSet.of(Budget.STATE))) {
             memory.of(budget).acquire(memory.of(budget).limitBytes());
-            for (int i = 0; ofClients.contains(budget) && i < 400; i++)
+            for (int i = 0; ofClients.contains(budget) && i < 400; i++) {
                 fill(clients.forConnection().forClient(i, i % 2 == 0).of(budget));
+            }
             usedBytes += memory.of(budget).usedBytes();
         }
         assertTrue(usedBytes <= heapBytes / 100 * 90, 100 * usedBytes / heapBytes + " %");

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The active alarms and the commands that they block (spec MT-1 to MT-8). The key of an alarm's record is the encoded
- * alarm (spec FM-70); its value marks an {@link #isAutomatic automatic} alarm.
- * Modified by the writer thread, readable from any thread.
+ * alarm (spec FM-70); its value marks an {@link #isAutomatic automatic} alarm. Modified by the writer thread, readable
+ * from any thread.
  */
 public final class AlarmTable {
     /** The heap of an alarm with its metrics and its line in each Status response. */
@@ -92,7 +92,9 @@ public final class AlarmTable {
         return state.table(AlarmTable.class);
     }
 
-    /** Returns the error for a request that an active alarm blocks, or null. CORRUPT takes precedence (spec MT-7, MT-8). */
+    /**
+     * Returns the error for a request that an active alarm blocks, or null. CORRUPT takes precedence (spec MT-7, MT-8).
+     */
     public @Nullable EtcdError check(Operation.BlockedBy blockedBy) {
         if (blockedBy != Operation.BlockedBy.NONE && any(AlarmType.CORRUPT)) return EtcdError.CORRUPT;
         return blockedBy == Operation.BlockedBy.ANY_ALARM && any(AlarmType.NOSPACE) ? EtcdError.NO_SPACE : null;

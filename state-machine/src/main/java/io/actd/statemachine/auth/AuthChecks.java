@@ -74,7 +74,10 @@ public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseTable l
         requireKeysOf(leaseId, Permission.Type.WRITE);
     }
 
-    /** Checks one key in each permitted range and skips the others, so a lease with millions of keys does not hold up the applier. */
+    /**
+     * Checks one key in each permitted range and skips the others, so a lease with millions of keys does not hold up
+     * the applier.
+     */
     private void requireKeysOf(long leaseId, Permission.Type access) {
         if (isRoot()) return;
         int limit = mode == Mode.PRELIMINARY ? PRELIMINARY_LEASE_KEYS : Integer.MAX_VALUE;

@@ -12,7 +12,10 @@ import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 
-/** A change to users, roles or the switch for authentication. All need root, and as in etcd, are validated only after that check. */
+/**
+ * A change to users, roles or the switch for authentication. All need root, and as in etcd, are validated only after
+ * that check.
+ */
 public interface AuthCommand extends Command, RootOperation {
     @Override
     default Policy policy() {

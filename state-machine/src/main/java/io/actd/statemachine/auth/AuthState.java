@@ -64,8 +64,9 @@ public final class AuthState {
 
         byte[] digest() {
             var known = digest;
-            if (known == null)
+            if (known == null) {
                 digest = known = Hashing.sha256().hashBytes(role.toByteArray()).asBytes();
+            }
             return known;
         }
 
@@ -77,7 +78,8 @@ public final class AuthState {
     }
 
     /**
-     * Hashes that show whether a user has changed. They depend only on replicated state, so all members compute the same ones.
+     * Hashes that show whether a user has changed. They depend only on replicated state, so all members compute the
+     * same ones.
      *
      * @param password changes with the password hash. It covers the secret salt, so it is of no use for guessing
      * @param permissions covers the user's roles and their permissions
@@ -205,7 +207,10 @@ public final class AuthState {
                 : EtcdError.PERMISSION_DENIED;
     }
 
-    /** Returns the end of a permitted range that contains the key, or null if it has no upper bound. The user must have that permission. */
+    /**
+     * Returns the end of a permitted range that contains the key, or null if it has no upper bound. The user must have
+     * that permission.
+     */
     @Nullable
     ByteString endOfPermission(String user, Permission.Type access, ByteString key) {
         var end = KeyRanges.furthestEnd(ranges(requireUser(user), access), key.toByteArray());
@@ -216,8 +221,9 @@ public final class AuthState {
         var ranges = new ArrayList<KeyRanges>(user.getRolesCount());
         for (var name : user.getRolesList()) {
             var permissions = find(roles, name);
-            if (permissions != null)
+            if (permissions != null) {
                 ranges.add(access == Permission.Type.READ ? permissions.read() : permissions.write());
+            }
         }
         return ranges;
     }

@@ -51,7 +51,10 @@ public final class AuthTable {
         return state;
     }
 
-    /** Returns the simple tokens. They belong to one store: after a snapshot is installed, clients must authenticate again. */
+    /**
+     * Returns the simple tokens. They belong to one store: after a snapshot is installed, clients must authenticate
+     * again.
+     */
     public SimpleTokens tokens() {
         return tokens;
     }

@@ -30,14 +30,19 @@ record KeyRanges(List<Interval> intervals) {
         var merged = new ArrayList<Interval>();
         for (var next : given) {
             var last = merged.isEmpty() ? null : merged.getLast();
-            if (last == null || (last.end != null && Arrays.compareUnsigned(last.end, next.start) < 0))
+            if (last == null || (last.end != null && Arrays.compareUnsigned(last.end, next.start) < 0)) {
                 merged.add(next);
-            else if (reaches(next.end, last.end)) merged.set(merged.size() - 1, new Interval(last.start, next.end));
+            } else if (reaches(next.end, last.end)) {
+                merged.set(merged.size() - 1, new Interval(last.start, next.end));
+            }
         }
         return new KeyRanges(List.copyOf(merged));
     }
 
-    /** True if these together cover every key of the range, and {@code key} itself even if the range is empty (spec A-16). */
+    /**
+     * True if these together cover every key of the range, and {@code key} itself even if the range is empty (spec
+     * A-16).
+     */
     static boolean cover(List<KeyRanges> all, ByteString key, ByteString rangeEnd) {
         var uncovered = key.toByteArray();
         var end = rangeEnd.isEmpty() ? uncovered : end(key, rangeEnd);
@@ -50,7 +55,10 @@ record KeyRanges(List<Interval> intervals) {
         }
     }
 
-    /** Returns the furthest end of the intervals that contain the key: null for no upper bound, and the key if there is no such interval. */
+    /**
+     * Returns the furthest end of the intervals that contain the key: null for no upper bound, and the key if there is
+     * no such interval.
+     */
     static byte @Nullable [] furthestEnd(List<KeyRanges> all, byte[] key) {
         var reached = key;
         for (var ranges : all) {

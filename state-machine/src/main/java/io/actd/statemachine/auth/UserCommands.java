@@ -83,8 +83,9 @@ public final class UserCommands {
             if (!request.getRole().equals(AuthState.ROOT)) AuthState.of(state).requireRole(request.getRole());
             return change(state, AuthUserGrantRoleResponse.newBuilder()::setHeader, table -> {
                 var roles = new TreeSet<>(user.getRolesList());
-                if (roles.add(request.getRole()))
+                if (roles.add(request.getRole())) {
                     table.put(user.toBuilder().clearRoles().addAllRoles(roles).build());
+                }
             });
         }
     }
@@ -112,8 +113,9 @@ public final class UserCommands {
 
     private static User withPassword(User.Builder user, String base64Hash) {
         try {
-            if (!user.getOptions().getNoPassword())
+            if (!user.getOptions().getNoPassword()) {
                 user.setPassword(ByteString.copyFrom(Base64.getDecoder().decode(base64Hash)));
+            }
             return user.build();
         } catch (IllegalArgumentException notBase64) {
             throw new RequestException(EtcdError.NO_PASSWORD_USER);

@@ -171,7 +171,10 @@ public final class ClusterTable {
         return membership;
     }
 
-    /** Sets the result of {@link #membership} in an empty table, for a member that has lost its store and knows only IDs from its WAL. */
+    /**
+     * Sets the result of {@link #membership} in an empty table, for a member that has lost its store and knows only IDs
+     * from its WAL.
+     */
     public void assume(Membership ofWal) {
         membership = ofWal;
     }
@@ -244,9 +247,10 @@ public final class ClusterTable {
 
     /** Spec OP-53. */
     private ServerVersion requireSupported(ServerVersion decided) {
-        if (decided.isObsolete())
+        if (decided.isObsolete()) {
             throw new IllegalStateException("the cluster version " + decided + " is older than actd "
                     + ServerVersion.OLDEST_ACTD + ", and is not supported");
+        }
         if (serverVersion.compareTo(decided) >= 0) return decided;
         throw new IllegalStateException("invalid downgrade; server version is lower than determined cluster version: "
                 + serverVersion + " < " + decided + "; " + remedy(decided));

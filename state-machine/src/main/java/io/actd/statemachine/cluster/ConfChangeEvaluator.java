@@ -109,14 +109,18 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         return () -> cluster.put(member.toBuilder().setIsLearner(false).build(), new MemberRegistration(disk, false));
     }
 
-    /** Replaces a lost member. Only one replacement may be in progress, because each costs a vote until the new member has caught up. */
+    /**
+     * Replaces a lost member. Only one replacement may be in progress, because each costs a vote until the new member
+     * has caught up.
+     */
     private Runnable replace(ConfChanges.Context context) {
         var replacement = context.member().toBuilder().setIsLearner(true).build();
         EtcdError.MEMBER_EXISTS.throwIf(cluster.find(replacement.getID()) != null);
         long lostId = context.replaces();
         boolean autoPromote = !cluster.require(lostId).getIsLearner() || cluster.isAutoPromote(lostId);
-        for (var other : cluster.all())
+        for (var other : cluster.all()) {
             EtcdError.TOO_MANY_LEARNERS.throwIf(other.getID() != lostId && cluster.isAutoPromote(other.getID()));
+        }
         return () -> cluster.replace(lostId, replacement, new MemberRegistration(replacement.getID(), autoPromote));
     }
 

@@ -4,16 +4,18 @@ import io.actd.protocol.extension.ClusterStatusResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part that the replicated state of an extension takes in the membership. The defaults are etcd's behavior. What the rules decide
- * must depend only on the log. The writer thread calls {@link #check} and {@link #onApplied}, and any thread may call the rest.
+ * The part that the replicated state of an extension takes in the membership. The defaults are etcd's behavior. What
+ * the rules decide must depend only on the log. The writer thread calls {@link #check} and {@link #onApplied}, and any
+ * thread may call the rest.
  */
 public interface ConfChangeRules {
     /** The rules of a store without such an extension. */
     ConfChangeRules MANUAL = new ConfChangeRules() {};
 
     /**
-     * Returns whether the learners are replicas. A replica serves all requests, and does not count against {@code --max-learners}.
-     * If its store is full or corrupt, it leaves service instead of raising an alarm for the whole cluster.
+     * Returns whether the learners are replicas. A replica serves all requests, and does not count against
+     * {@code --max-learners}. If its store is full or corrupt, it leaves service instead of raising an alarm for the
+     * whole cluster.
      */
     default boolean hasReplicas() {
         return false;

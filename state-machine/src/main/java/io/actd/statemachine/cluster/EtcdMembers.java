@@ -30,7 +30,10 @@ public final class EtcdMembers {
     private final BufferedBackend records;
     private final ClusterTable table;
 
-    /** The learners whose peer URLs were updated. etcd 3.4 and 3.5.16 then list them as voters, and reject their promotion. */
+    /**
+     * The learners whose peer URLs were updated. etcd 3.4 and 3.5.16 then list them as voters, and reject their
+     * promotion.
+     */
     private final Set<Long> updatedLearners = new HashSet<>();
 
     private EtcdMembers(BufferedBackend records) {
@@ -63,8 +66,9 @@ public final class EtcdMembers {
         var raft = snapshot.getMetadata().getConfState();
         JsonNode root =
                 JSON.reader().at("/Root/Children/0").readTree(snapshot.getData().newInput());
-        for (var node : root.at("/Children/removed_members/Children").properties())
+        for (var node : root.at("/Children/removed_members/Children").properties()) {
             result.table.remove(Long.parseUnsignedLong(node.getKey(), 16));
+        }
         for (var node : root.at("/Children/members/Children").properties()) {
             long id = Long.parseUnsignedLong(node.getKey(), 16);
             var attributes = node.getValue().at("/Children/attributes/Value").asText("{}");
@@ -79,8 +83,9 @@ public final class EtcdMembers {
                     .build());
         }
         if (!result.membership().voters().equals(Set.copyOf(raft.getVotersList()))
-                || !result.membership().learners().equals(Set.copyOf(raft.getLearnersList())))
+                || !result.membership().learners().equals(Set.copyOf(raft.getLearnersList()))) {
             throw new IllegalArgumentException("the v2 store and the Raft configuration have different members");
+        }
         return result;
     }
 
@@ -108,7 +113,9 @@ public final class EtcdMembers {
                 .evaluateManual(change)
                 .run();
         if (change.getType() == ConfChange.Type.UpdateNode
-                && membership().learners().contains(id)) updatedLearners.add(id);
+                && membership().learners().contains(id)) {
+            updatedLearners.add(id);
+        }
     }
 
     /** Returns whether the next entry is a promotion that etcd rejects, although actd would apply it. */
@@ -131,8 +138,9 @@ public final class EtcdMembers {
     private void applyCommand(byte[] bytes) throws IOException {
         var v2 = V2Entry.parse(bytes);
         var command = v2 == null ? InternalRaftRequest.parseFrom(bytes) : v2.toV3();
-        if (command != null && command.hasClusterMemberAttrSet())
+        if (command != null && command.hasClusterMemberAttrSet()) {
             table.put(new ClusterCommands.SetAttributes(command.getClusterMemberAttrSet()).updatedMember(table));
+        }
     }
 
     /** Returns the members in ascending order of their unsigned IDs. */
@@ -147,7 +155,8 @@ public final class EtcdMembers {
 
     /** Writes the records of the members and of the removed members, and the Raft configuration if it is known. */
     public void writeTo(RevisionRecords.BucketWriter store) {
-        for (var bucket : List.of(Bucket.MEMBERS, Bucket.MEMBERS_REMOVED, Bucket.META))
+        for (var bucket : List.of(Bucket.MEMBERS, Bucket.MEMBERS_REMOVED, Bucket.META)) {
             records.forEach(bucket, (key, value) -> store.put(bucket, key, value));
+        }
     }
 }

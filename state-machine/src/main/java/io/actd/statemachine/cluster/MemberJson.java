@@ -12,8 +12,8 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * etcd's JSON for members, conf states and downgrades (spec FM-68, FM-72, FM-73). Ids are
- * unsigned decimal numbers (spec FM-4). Fields have a fixed order, and empty ones are omitted.
+ * etcd's JSON for members, conf states and downgrades (spec FM-68, FM-72, FM-73). Ids are unsigned decimal numbers
+ * (spec FM-4). Fields have a fixed order, and empty ones are omitted.
  */
 final class MemberJson {
 
@@ -74,12 +74,14 @@ final class MemberJson {
     static ObjectNode toJson(Member member) {
         var json = JSON.createObjectNode().put("id", unsigned(member.getID()));
         if (member.getPeerURLsCount() == 0) json.putNull("peerURLs");
-        for (var url : member.getPeerURLsList())
+        for (var url : member.getPeerURLsList()) {
             json.withArrayProperty("peerURLs").add(url);
+        }
         if (member.getIsLearner()) json.put("isLearner", true);
         if (!member.getName().isEmpty()) json.put("name", member.getName());
-        for (var url : member.getClientURLsList())
+        for (var url : member.getClientURLsList()) {
             json.withArrayProperty("clientURLs").add(url);
+        }
         return json;
     }
 

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 
-/** Checks operations against the state before them, so that they cannot fail once they have started to run (spec TX-8). */
+/**
+ * Checks operations against the state before them, so that they cannot fail once they have started to run (spec TX-8).
+ */
 final class KvChecks {
     private KvChecks() {}
 
@@ -58,15 +60,16 @@ final class KvChecks {
                 .filter(RequestOp::hasRequestPut)
                 .map(RequestOp::getRequestPut)
                 .toList();
-        for (var put : puts)
+        for (var put : puts) {
             EtcdError.SEQUENTIAL_KEY_EXISTS.throwIf(options.getSequential() && before.modRevision(put.getKey()) != 0);
+        }
         EtcdError.LEASE_EXISTS.throwIf(
                 !puts.isEmpty() && options.getTtlSeconds() > 0 && leases.exists(options.getLeaseId()));
     }
 
     /**
-     * Rejects a put with ignore_value or ignore_lease whose key an earlier operation deletes. Validation catches most of these;
-     * the rest would have no previous key-value (spec TX-5).
+     * Rejects a put with ignore_value or ignore_lease whose key an earlier operation deletes. Validation catches most
+     * of these; the rest would have no previous key-value (spec TX-5).
      */
     private static void checkDeletedEarlier(List<RequestOp> ops) {
         var deleted = new ArrayList<KeyRange>();

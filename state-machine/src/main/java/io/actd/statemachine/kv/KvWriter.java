@@ -36,8 +36,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the operations of one command, which have passed their {@link KvChecks}, at one revision. It reads no key-values for the
- * response, and only records where they are. Writer thread only.
+ * Writes the operations of one command, which have passed their {@link KvChecks}, at one revision. It reads no
+ * key-values for the response, and only records where they are. Writer thread only.
  */
 final class KvWriter {
     private final State state;

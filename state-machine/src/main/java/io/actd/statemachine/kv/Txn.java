@@ -20,13 +20,15 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * A transaction that may write: it chooses all branches, checks all operations on that path, and then runs them at one revision
- * (spec TX-6, TX-8, TX-12).
+ * A transaction that may write: it chooses all branches, checks all operations on that path, and then runs them at one
+ * revision (spec TX-6, TX-8, TX-12).
  *
  * @param options apply to all its puts
  */
 public record Txn(TxnRequest request, PutOptions options) implements Command {
-    /** Nesting multiplies the limit of spec TX-2, and each operation takes a hundred times its encoded size on the heap. */
+    /**
+     * Nesting multiplies the limit of spec TX-2, and each operation takes a hundred times its encoded size on the heap.
+     */
     private static final int MAX_NESTED_OPS = 16_384;
 
     /** Creates a transaction without options. */
@@ -64,8 +66,9 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
     private void validate(TxnRequest txn, RequestLimits limits, int maxOps) {
         int count = Math.max(txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()));
         EtcdError.TOO_MANY_OPS.throwIf(count > maxOps);
-        for (var compare : txn.getCompareList())
+        for (var compare : txn.getCompareList()) {
             EtcdError.KEY_NOT_PROVIDED.throwIf(compare.getKey().isEmpty());
+        }
         for (var op : bothBranches(txn)) {
             if (op.hasRequestTxn()) validate(op.getRequestTxn(), limits, maxOps - count);
             else operation(op, options).validate(limits);
@@ -76,8 +79,9 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
     @Override
     public void authorize(Permissions caller, State state) {
         var txn = withFinalKeys(state.store().revision() + 1);
-        for (var compare : txn.getCompareList())
+        for (var compare : txn.getCompareList()) {
             caller.requireRead(KeyRange.of(compare.getKey(), compare.getRangeEnd()));
+        }
         var named = options.toBuilder().clearSequential().build();
         for (var op : bothBranches(txn)) operation(op, named).authorize(caller, state);
     }

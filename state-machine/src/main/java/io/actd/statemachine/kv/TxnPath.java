@@ -42,16 +42,20 @@ record TxnPath(TxnRequest txn, boolean succeeded, List<TxnPath> nested) {
         return leaves;
     }
 
-    /** Executes depth first in list order (spec TX-10, TX-11). The header is all zero, as it stays in a nested txn (spec H-2). */
+    /**
+     * Executes depth first in list order (spec TX-10, TX-11). The header is all zero, as it stays in a nested txn (spec
+     * H-2).
+     */
     TxnResponse.Builder execute(Function<RequestOp, ResponseOp.Builder> leaf) {
         var response = TxnResponse.newBuilder().setSucceeded(succeeded).setHeader(ResponseHeader.getDefaultInstance());
         var paths = nested.iterator();
-        for (var op : ops())
+        for (var op : ops()) {
             response.addResponses(
                     op.hasRequestTxn()
                             ? ResponseOp.newBuilder()
                                     .setResponseTxn(paths.next().execute(leaf))
                             : leaf.apply(op));
+        }
         return response;
     }
 }

@@ -13,7 +13,10 @@ import io.actd.statemachine.range.DeferredResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How much of the store the compares and deletes of a txn visit, in both branches and at all depths. Reads only the index. */
+/**
+ * How much of the store the compares and deletes of a txn visit, in both branches and at all depths. Reads only the
+ * index.
+ */
 final class TxnWork {
     /** Always allowed. It covers 128 compares of the largest values. */
     private static final long ALLOWED_BYTES = 256 << 20;
@@ -29,8 +32,9 @@ final class TxnWork {
 
     private void add(TxnRequest txn, ReadRevision present) {
         for (var compare : txn.getCompareList()) {
-            if (!CompareEvaluator.isInIndex(compare))
+            if (!CompareEvaluator.isInIndex(compare)) {
                 compared.add(DeferredResponse.Read.previous(compare.getKey(), compare.getRangeEnd(), present));
+            }
         }
         for (var op : Txn.bothBranches(txn)) {
             if (op.hasRequestDeleteRange()) deletes.add(op.getRequestDeleteRange());
@@ -51,7 +55,10 @@ final class TxnWork {
                         || state.store().index().liveBytes(read.request().getKey()) > 0);
     }
 
-    /** Rejects a txn whose ranges, without the largest, amount to more than two passes over the store. Only repeated ranges do. */
+    /**
+     * Rejects a txn whose ranges, without the largest, amount to more than two passes over the store. Only repeated
+     * ranges do.
+     */
     void requireBounded() {
         if (compared.size() + deletes.size() <= 1) return;
         var store = state.store();

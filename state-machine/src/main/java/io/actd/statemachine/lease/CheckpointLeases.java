@@ -21,8 +21,9 @@ public record CheckpointLeases(LeaseCheckpointRequest request, List<Long> grantI
         return () -> {
             for (int i = 0; i < request.getCheckpointsCount(); i++) {
                 var lease = request.getCheckpoints(i);
-                if (leases.hasGrant(lease.getID(), grantIds, i))
+                if (leases.hasGrant(lease.getID(), grantIds, i)) {
                     leases.checkpoint(lease.getID(), lease.getRemainingTTL());
+                }
             }
             return Result.of(LeaseCheckpointResponse.newBuilder().setHeader(state.header()));
         };

@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
 /**
  * Creates a lease (spec L-1 to L-3).
  *
- * @param requestId of the log entry, which tells this grant from another one with the same lease ID; 0 until it is proposed
+ * @param requestId of the log entry, which tells this grant from another one with the same lease ID; 0 until it is
+ *     proposed
  */
 public record LeaseGrant(LeaseGrantRequest request, long requestId) implements Command, UserOperation {
     /** The longest TTL that may be granted (spec L-2). */

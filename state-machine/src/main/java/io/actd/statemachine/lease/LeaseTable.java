@@ -113,7 +113,10 @@ public final class LeaseTable {
         return all;
     }
 
-    /** Returns the first {@code limit} leases that the filter accepts, in ascending order of their IDs. Visits all leases. */
+    /**
+     * Returns the first {@code limit} leases that the filter accepts, in ascending order of their IDs. Visits all
+     * leases.
+     */
     public List<LeaseInfo> first(long fromId, int limit, LongPredicate filter) {
         var first = new TreeMap<Long, LeaseInfo>();
         for (LeaseInfo lease : leases.values()) {
@@ -188,8 +191,9 @@ public final class LeaseTable {
     }
 
     /**
-     * Returns whether the lease exists and has the grant ID at this position, if there are any. A client may revoke a lease and grant
-     * the same ID again while the leader's expiry or checkpoint of the old lease is still being proposed.
+     * Returns whether the lease exists and has the grant ID at this position, if there are any. A client may revoke a
+     * lease and grant the same ID again while the leader's expiry or checkpoint of the old lease is still being
+     * proposed.
      */
     boolean hasGrant(long leaseId, List<Long> grantIds, int position) {
         var lease = leases.get(leaseId);
@@ -211,7 +215,9 @@ public final class LeaseTable {
         backend.delete(Bucket.LEASE, RecordCodec.uint64(leaseId));
     }
 
-    /** Attaches a key to a lease, and detaches it from its previous one (spec L-9). 0 and unknown leases count as none. */
+    /**
+     * Attaches a key to a lease, and detaches it from its previous one (spec L-9). 0 and unknown leases count as none.
+     */
     public void attach(ByteString key, long leaseId) {
         long next = leaseId != 0 && exists(leaseId) ? leaseId : 0;
         if (next == 0 && leaseByKey.size() == 0) return; // the usual case: no lease in use
@@ -226,8 +232,9 @@ public final class LeaseTable {
     }
 
     /**
-     * Ends a command, and returns what it has done to leases. First removes the implicit leases that have lost their last key, so that
-     * there are never more of them than keys. That cannot happen earlier, because a txn may detach one key and attach another.
+     * Ends a command, and returns what it has done to leases. First removes the implicit leases that have lost their
+     * last key, so that there are never more of them than keys. That cannot happen earlier, because a txn may detach
+     * one key and attach another.
      */
     public List<LeaseChange> commit(int clientHash) {
         for (var id = shrunk.pollFirst(); id != null; id = shrunk.pollFirst()) {

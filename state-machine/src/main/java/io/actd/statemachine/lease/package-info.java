@@ -1,4 +1,6 @@
-/** The replicated part of leases: their TTLs and keys (spec leases.md). Only the leader's lessor knows when they expire. */
+/**
+ * The replicated part of leases: their TTLs and keys (spec leases.md). Only the leader's lessor knows when they expire.
+ */
 @NullMarked
 package io.actd.statemachine.lease;
 

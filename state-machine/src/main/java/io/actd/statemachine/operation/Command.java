@@ -6,14 +6,17 @@ import java.util.function.LongSupplier;
 /**
  * An operation that goes through the log. Every member checks its alarms and permissions again when it applies it.
  *
- * <p>A command runs in two steps, so that a rejected one changes nothing: {@link #evaluate} only reads and may reject, and its
- * {@link Effect} writes and cannot.
+ * <p>A command runs in two steps, so that a rejected one changes nothing: {@link #evaluate} only reads and may reject,
+ * and its {@link Effect} writes and cannot.
  */
 public interface Command extends Operation {
     /** A command whose deletes visit this many keys takes long to apply. */
     int MANY_KEYS = 4096;
 
-    /** The changes of an accepted command. Runs on the writer thread, on the state that was evaluated. It must not throw. */
+    /**
+     * The changes of an accepted command. Runs on the writer thread, on the state that was evaluated. It must not
+     * throw.
+     */
     @FunctionalInterface
     interface Effect {
         Result apply();
@@ -36,20 +39,24 @@ public interface Command extends Operation {
     }
 
     /**
-     * Checks the command against the state, and returns its changes without making them. The outcome must depend only on the
-     * log. A proposer may also call it on another thread, to learn whether the command would be rejected.
+     * Checks the command against the state, and returns its changes without making them. The outcome must depend only
+     * on the log. A proposer may also call it on another thread, to learn whether the command would be rejected.
      *
      * @throws io.actd.protocol.RequestException if the command is rejected
      */
     Effect evaluate(State state, Permissions caller);
 
-    /** Returns whether {@link #evaluate} may read stored key-values. An effect must read only those that the evaluation has read. Does not block. */
+    /**
+     * Returns whether {@link #evaluate} may read stored key-values. An effect must read only those that the evaluation
+     * has read. Does not block.
+     */
     default boolean readsRecords(State state) {
         return false;
     }
 
     /**
-     * Rejects a command that would hold up the applier for too long. Runs on a pool before the proposal, if its work is more than a lookup.
+     * Rejects a command that would hold up the applier for too long. Runs on a pool before the proposal, if its work is
+     * more than a lookup.
      *
      * @throws io.actd.protocol.RequestException if it would
      */
@@ -64,7 +71,9 @@ public interface Command extends Operation {
         entry.setField(field, request());
     }
 
-    /** Returns the command with the values that the proposing member chooses for a lease that it grants (spec L-1, L-2). */
+    /**
+     * Returns the command with the values that the proposing member chooses for a lease that it grants (spec L-1, L-2).
+     */
     default Command withLease(LongSupplier newLeaseId, long minTtlSeconds) {
         return this;
     }

@@ -1,6 +1,8 @@
 package io.actd.statemachine.operation;
 
-/** A variant of another operation. It has the same checks, so that a change to that operation cannot leave it behind. */
+/**
+ * A variant of another operation. It has the same checks, so that a change to that operation cannot leave it behind.
+ */
 public interface DelegatingOperation extends Operation {
     /** Returns the operation that answers whatever this one does not override. */
     Operation delegate();

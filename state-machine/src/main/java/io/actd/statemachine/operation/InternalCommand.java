@@ -2,7 +2,10 @@ package io.actd.statemachine.operation;
 
 import io.actd.protocol.Feature;
 
-/** A command that no client can send: only the code of a member builds it. It adds nothing to the state, and ignores alarms. */
+/**
+ * A command that no client can send: only the code of a member builds it. It adds nothing to the state, and ignores
+ * alarms.
+ */
 public interface InternalCommand extends Command, SimpleOperation {
     @Override
     default Policy policy() {

@@ -8,11 +8,11 @@ import io.actd.statemachine.range.DeferredResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request, with everything that a member must know to serve it safely. No method has a default, so an operation does not
- * compile until it has answered each question. The request processor and the applier act on the answers.
+ * One request, with everything that a member must know to serve it safely. No method has a default, so an operation
+ * does not compile until it has answered each question. The request processor and the applier act on the answers.
  *
- * <p>The effect is defined by a subtype, such as {@link Command} or {@link Query}. Operations are immutable. Their methods
- * reject the request by throwing {@link io.actd.protocol.RequestException}.
+ * <p>The effect is defined by a subtype, such as {@link Command} or {@link Query}. Operations are immutable. Their
+ * methods reject the request by throwing {@link io.actd.protocol.RequestException}.
  */
 public interface Operation {
     /** Returns the request as the client sent it. */
@@ -35,7 +35,10 @@ public interface Operation {
      */
     void authorize(Permissions caller, State state);
 
-    /** Estimates a valid request. It must be quick, read only memory and not throw, except in a {@link Priority#BULK} command. */
+    /**
+     * Estimates a valid request. It must be quick, read only memory and not throw, except in a {@link Priority#BULK}
+     * command.
+     */
     Cost cost(State state);
 
     /**
@@ -62,7 +65,10 @@ public interface Operation {
             return new Policy(priority, audit, feature, BlockedBy.NONE, Idempotence.READ_ONLY, consistency, servedBy);
         }
 
-        /** Returns the policy of a request that changes something. Manual learners reject it, and it needs no read index. */
+        /**
+         * Returns the policy of a request that changes something. Manual learners reject it, and it needs no read
+         * index.
+         */
         public static Policy write(
                 Priority priority, AuditKind audit, Feature feature, BlockedBy blockedBy, Idempotence idempotence) {
             return new Policy(
@@ -147,7 +153,10 @@ public interface Operation {
         /** Voters, and learners on which the operator has enabled linearizable reads. */
         READERS,
         ALL,
-        /** All members, even one that has started without a quorum and serves nothing else. Its state may be out of date. */
+        /**
+         * All members, even one that has started without a quorum and serves nothing else. Its state may be out of
+         * date.
+         */
         ALL_WITHOUT_QUORUM
     }
 
@@ -224,7 +233,9 @@ public interface Operation {
             return new Result(response.skeleton(), response, null);
         }
 
-        /** Returns the result with its key-values in the response, if {@link DeferredResponse#readIfCached} has them. */
+        /**
+         * Returns the result with its key-values in the response, if {@link DeferredResponse#readIfCached} has them.
+         */
         public Result readIfCached() {
             var whole = deferred == null ? null : deferred.readIfCached();
             return whole == null ? this : new Result(whole, null, events);

@@ -5,8 +5,8 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 
 /**
- * What one caller may do (spec A-25, A-26). The methods throw {@link RequestException} if the permission is missing or the
- * caller's token is invalid. While authentication is disabled, everything is allowed.
+ * What one caller may do (spec A-25, A-26). The methods throw {@link RequestException} if the permission is missing or
+ * the caller's token is invalid. While authentication is disabled, everything is allowed.
  */
 public interface Permissions {
     /** Returns the caller's user, who may be anonymous. */

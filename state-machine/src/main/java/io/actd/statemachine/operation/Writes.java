@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The keys and leases that the effect of a command is about to write. The apply steps judge a command by this declaration, so a
- * command needs no checks of its own for quotas. An effect that puts a key or grants a lease without declaring it violates an
- * invariant of the state machine.
+ * The keys and leases that the effect of a command is about to write. The apply steps judge a command by this
+ * declaration, so a command needs no checks of its own for quotas. An effect that puts a key or grants a lease without
+ * declaring it violates an invariant of the state machine.
  */
 public sealed interface Writes {
     /** For an effect that puts no key and grants no lease. It may delete both. */

@@ -22,22 +22,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Range, Put, DeleteRange or Txn response whose key-values are still in the store. Its size depends only on the request. Every
- * member creates it when it applies a command; only the member whose client waits reads it.
+ * A Range, Put, DeleteRange or Txn response whose key-values are still in the store. Its size depends only on the
+ * request. Every member creates it when it applies a command; only the member whose client waits reads it.
  *
  * @param skeleton the response without its key-values, counts and {@code more} flags
- * @param reads one for each Range, Put and DeleteRange, in the order in which they run; null if its response has no key-values
+ * @param reads one for each Range, Put and DeleteRange, in the order in which they run; null if its response has no
+ *     key-values
  */
 public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable Read> reads) {
     /**
-     * Up to this {@link ReadCost cost}, a response is built in memory, on a thread that is shared with other
-     * requests.
+     * Up to this {@link ReadCost cost}, a response is built in memory, on a thread that is shared with other requests.
      */
     private static final long SMALL_BYTES = 512 << 10;
 
     private static final int MAX_POINT_READS = 4;
 
-    /** The source of the key-values of one operation. Previous key-values are a range at the point before the change. */
+    /**
+     * The source of the key-values of one operation. Previous key-values are a range at the point before the change.
+     */
     public record Read(RangeRequest request, ReadRevision revision) {
         /** Returns the read of the key-values that a change replaces or deletes. */
         public static Read previous(ByteString key, ByteString rangeEnd, ReadRevision beforeChange) {
@@ -128,8 +130,8 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
     /**
      * Reads the whole response into memory without a limit, so it must be known to be small. Blocking I/O.
      *
-     * @throws io.actd.persistence.mvcc.read.ReadCompactedException if a compaction has passed one of its revisions; a new
-     *     attempt at the request reads at a newer revision, or reports the compaction
+     * @throws io.actd.persistence.mvcc.read.ReadCompactedException if a compaction has passed one of its revisions; a
+     *     new attempt at the request reads at a newer revision, or reports the compaction
      */
     public Message readAll() {
         return readAll(store.reader().optimisticRead(oldestRevision()));
@@ -144,7 +146,9 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
         return true;
     }
 
-    /** Returns whether the response is large, and must be filtered, sorted or reduced to its keys to learn its length. */
+    /**
+     * Returns whether the response is large, and must be filtered, sorted or reduced to its keys to learn its length.
+     */
     public boolean needsTwoPasses() {
         return reads.stream().anyMatch(read -> read != null && !RangeScan.isAsStored(read.request())) && !isSmall();
     }
@@ -182,11 +186,12 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
         if (read == null) return response;
         var scan = new RangeScan(txn, read, bytes -> {});
         var kvs = scan.readAll();
-        if (response instanceof RangeResponse range)
+        if (response instanceof RangeResponse range) {
             return scan.summarize(RangeResponse.newBuilder()
                             .setHeader(range.getHeader())
                             .addAllKvs(kvs))
                     .build();
+        }
         if (kvs.isEmpty()) return response;
         return response instanceof PutResponse put
                 ? put.toBuilder().setPrevKv(kvs.getFirst()).build()

@@ -20,7 +20,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The chunks of a RangeStream: pages of one range at one revision (spec RS-4). One thread at a time; must be closed. */
+/**
+ * The chunks of a RangeStream: pages of one range at one revision (spec RS-4). One thread at a time; must be closed.
+ */
 public final class RangePages implements AutoCloseable {
     /** The chunks that a slow client retains: the message, its encoding, and the chunk before it in the connection. */
     private static final int RETAINED_CHUNKS = 3;
@@ -77,8 +79,8 @@ public final class RangePages implements AutoCloseable {
     }
 
     /**
-     * Reserves the memory for the largest chunk, so that the stream does not run out of it halfway. Takes a pass over the index, or
-     * over the key-values if they {@link #needsSorting need sorting}.
+     * Reserves the memory for the largest chunk, so that the stream does not run out of it halfway. Takes a pass over
+     * the index, or over the key-values if they {@link #needsSorting need sorting}.
      *
      * @throws RequestException as {@link #next} does; if there is not enough memory, the call may be repeated
      */
@@ -105,7 +107,8 @@ public final class RangePages implements AutoCloseable {
     /**
      * Returns the next chunk, or null at the end. Call {@link #reserve} first. Blocking I/O.
      *
-     * @throws RequestException if the revision is not available, there is no memory for the chunk, or the store is closed
+     * @throws RequestException if the revision is not available, there is no memory for the chunk, or the store is
+     *     closed
      */
     public @Nullable Page next() {
         if (finished) return null;
@@ -216,9 +219,10 @@ public final class RangePages implements AutoCloseable {
 
         /** Returns the chunk as a message, and drops its bytes. */
         public RangeResponse decode() {
-            if (decoded == null)
+            if (decoded == null) {
                 decoded = UncheckedIo.get(
                         () -> RangeResponse.parser().parseFrom(Objects.requireNonNull(bytes), 0, sizeBytes));
+            }
             bytes = null;
             return decoded;
         }

@@ -85,7 +85,9 @@ public final class RangeScan {
         return pages.remaining();
     }
 
-    /** Sets {@code count} and {@code more} (spec RG-7, RG-8). Call it right after {@link #readAll} or {@link #measure}. */
+    /**
+     * Sets {@code count} and {@code more} (spec RG-7, RG-8). Call it right after {@link #readAll} or {@link #measure}.
+     */
     RangeResponse.Builder summarize(RangeResponse.Builder response) {
         long count = pages.count();
         boolean more = !request.getCountOnly() && (hasFilters(request) ? matched : count) > limit(request);
@@ -206,9 +208,10 @@ public final class RangeScan {
         kept.sort(order());
         // etcd 3.7 returns leases for keys_only if it sorts by value, because only then does it read the records (spec
         // RG-9).
-        if (byValue && request.getKeysOnly())
+        if (byValue && request.getKeysOnly()) {
             kept.replaceAll(
                     key -> key.with(key.keyValue().toBuilder().clearValue().build()));
+        }
         return kept;
     }
 

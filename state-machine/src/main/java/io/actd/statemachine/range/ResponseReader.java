@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * the response, unless a range is sorted by something other than its keys.
  *
  * <p>Not thread-safe, except for {@link #close}. Reads block, and throw {@link RequestException} if the memory for
- * responses is exhausted, {@link io.actd.persistence.mvcc.read.ReadCompactedException} if a compaction could not wait any
- * longer, or {@link io.actd.persistence.backend.BackendClosedException} if the store was replaced or closed.
+ * responses is exhausted, {@link io.actd.persistence.mvcc.read.ReadCompactedException} if a compaction could not wait
+ * any longer, or {@link io.actd.persistence.backend.BackendClosedException} if the store was replaced or closed.
  */
 public final class ResponseReader implements AutoCloseable {
     /** A chunk ends after this many stored bytes. */
@@ -73,8 +73,9 @@ public final class ResponseReader implements AutoCloseable {
     }
 
     /**
-     * Reserves the memory for {@link #next}, and returns the length of the whole encoding. That takes a pass over the index, and one
-     * over the key-values of the ranges that are sorted by value. It may be repeated if it fails for lack of memory.
+     * Reserves the memory for {@link #next}, and returns the length of the whole encoding. That takes a pass over the
+     * index, and one over the key-values of the ranges that are sorted by value. It may be repeated if it fails for
+     * lack of memory.
      *
      * @throws RequestException if there is not enough memory
      * @throws IllegalStateException if the response is being read already
@@ -82,8 +83,9 @@ public final class ResponseReader implements AutoCloseable {
     public long prepare() {
         if (!remaining.isEmpty()) throw new IllegalStateException("the response is being read already");
         neededBytes = 0;
-        for (var read : deferred.reads())
+        for (var read : deferred.reads()) {
             neededBytes += OPERATION_BYTES + (read == null ? 0 : read.request().getSerializedSize());
+        }
         var segments = new ArrayList<Segment>();
         long sizeBytes = add(skeleton(), deferred.reads().iterator(), segments);
         reserve(RETAINED_CHUNKS * Math.min(sizeBytes, (long) CHUNK_BYTES + maxRecordBytes));
@@ -131,8 +133,9 @@ public final class ResponseReader implements AutoCloseable {
         var size = scan.measure();
         maxRecordBytes = Math.max(maxRecordBytes, size.maxRecordBytes());
         if (size.fieldBytes() > 0) segments.add(new KeyValues(keyValuesField(response), scan));
-        if (response instanceof RangeResponse)
+        if (response instanceof RangeResponse) {
             bytes += addEncoded(scan.summarize(RangeResponse.newBuilder()).build(), segments);
+        }
         scan.rewind(size);
         return bytes + size.fieldBytes();
     }

@@ -1,4 +1,7 @@
-/** Reads the key-values of a response from the store, at once or in chunks. Start at {@link io.actd.statemachine.range.DeferredResponse}. */
+/**
+ * Reads the key-values of a response from the store, at once or in chunks. Start at
+ * {@link io.actd.statemachine.range.DeferredResponse}.
+ */
 @NullMarked
 package io.actd.statemachine.range;
 

@@ -19,11 +19,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What etcd derives from its other files when it opens its bbolt file: the members, and the term of the last applied entry.
+ * What etcd derives from its other files when it opens its bbolt file: the members, and the term of the last applied
+ * entry.
  *
- * <p>etcd 3.6 and later take the members from the bbolt file. Earlier versions take them from the v2 store in their last
- * Raft snapshot and from the WAL, and do not keep the bbolt file right. There, a promoted learner remains a learner
- * (etcd#19557), and a restore by etcdctl 3.4 keeps the members of the old cluster (etcd#20967).
+ * <p>etcd 3.6 and later take the members from the bbolt file. Earlier versions take them from the v2 store in their
+ * last Raft snapshot and from the WAL, and do not keep the bbolt file right. There, a promoted learner remains a
+ * learner (etcd#19557), and a restore by etcdctl 3.4 keeps the members of the old cluster (etcd#20967).
  *
  * @param applied the members as of the last applied entry
  * @param members the members as of the last committed entry, in ascending order of their unsigned IDs
@@ -45,10 +46,11 @@ public record EtcdStore(long appliedTerm, EtcdMembers applied, List<Member> memb
             var committed = membersAt(index, disk, db, snapDir, log);
             for (var entry : tail.entries()) {
                 // actd applies the entries that the store lacks by its own rules, and would start with other members.
-                if (committed.isRejectedPromotion(entry, stored))
-                    throw new IOException(
-                            "etcd has rejected the promotion of a learner in entry " + entry.index()
-                                    + ", and has not stored a later entry. Start etcd again, put any key, stop it, and try again");
+                if (committed.isRejectedPromotion(entry, stored)) {
+                    throw new IOException("etcd has rejected the promotion of a learner in entry " + entry.index()
+                            + ", and has not stored a later entry. Start etcd again,"
+                            + " put any key, stop it, and try again");
+                }
                 if (entry.index() <= log.hardState().commitIndex()) committed.apply(entry, stored);
             }
             return new EtcdStore(log.termAt(index), membersAt(index, disk, db, snapDir, log), committed.all());
@@ -84,14 +86,19 @@ public record EtcdStore(long appliedTerm, EtcdMembers applied, List<Member> memb
         var version = records(db, "cluster").get("clusterVersion");
         if (version != null
                 && !before35
-                && ServerVersion.parse(RecordCodec.text(version)).compareTo(FIRST_WITHOUT_V2_STORE) >= 0) return stored;
+                && ServerVersion.parse(RecordCodec.text(version)).compareTo(FIRST_WITHOUT_V2_STORE) >= 0) {
+            return stored;
+        }
         // A later tool may have created the directory from an older store, and need not write a Raft snapshot.
         var file = snapDir.resolve("%016x-%016x.snap".formatted(start.term(), start.index()));
-        if (!disk.exists(file) && index == start.index() && stored.membership().equals(start.membership()))
+        if (!disk.exists(file) && index == start.index() && stored.membership().equals(start.membership())) {
             return stored;
+        }
 
         var members = start.index() == 0 ? EtcdMembers.empty() : EtcdMembers.of(readSnapshot(disk, file));
-        for (var entry : log.entries()) if (entry.index() <= index) members.apply(entry, stored);
+        for (var entry : log.entries()) {
+            if (entry.index() <= index) members.apply(entry, stored);
+        }
         return members;
     }
 
@@ -100,8 +107,9 @@ public record EtcdStore(long appliedTerm, EtcdMembers applied, List<Member> memb
         try {
             var envelope = SnapshotFile.parseFrom(disk.readAll(file));
             var data = envelope.getData();
-            if (Hashing.crc32c().hashBytes(data.asReadOnlyByteBuffer()).asInt() != envelope.getCrc())
+            if (Hashing.crc32c().hashBytes(data.asReadOnlyByteBuffer()).asInt() != envelope.getCrc()) {
                 throw new IOException("its checksum does not match");
+            }
             return RaftSnapshot.parseFrom(data);
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + e.getMessage(), e);

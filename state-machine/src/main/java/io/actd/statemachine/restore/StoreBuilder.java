@@ -57,7 +57,10 @@ public final class StoreBuilder implements AutoCloseable {
         if (batchBytes >= BATCH_BYTES) flush();
     }
 
-    /** Retains the last placeholder of {@code --bump-revision} that was added, if any. All members of a cluster must do the same. */
+    /**
+     * Retains the last placeholder of {@code --bump-revision} that was added, if any. All members of a cluster must do
+     * the same.
+     */
     public void retainPlaceholder() {
         if (placeholder != null) RevisionRecords.retainPlaceholder(placeholder, this::put);
     }
@@ -75,7 +78,9 @@ public final class StoreBuilder implements AutoCloseable {
     /** Removes the records of a bucket whose keys match. */
     public void removeIf(Bucket bucket, Predicate<byte[]> keys) {
         try (var records = flush().scan(bucket, new byte[0], null)) {
-            while (records.next()) if (keys.test(records.key())) batch.delete(bucket, records.key());
+            while (records.next()) {
+                if (keys.test(records.key())) batch.delete(bucket, records.key());
+            }
         }
         flush();
     }

@@ -38,7 +38,10 @@ public record WalTail(WalMetadata owner, HardState hardState, List<Entry> entrie
         return new WalTail(log.metadata(), log.hardState(), rest);
     }
 
-    /** Returns the same entries in the {@link Incarnation#recoveryTerm}, for a member that continues from a copy of older data. */
+    /**
+     * Returns the same entries in the {@link Incarnation#recoveryTerm}, for a member that continues from a copy of
+     * older data.
+     */
     public WalTail inRecoveryTerm(Clock clock) {
         long term = Incarnation.recoveryTerm(hardState.currentTerm(), clock.epochMillis());
         return new WalTail(owner, new HardState(term, 0, hardState.commitIndex()), entries);

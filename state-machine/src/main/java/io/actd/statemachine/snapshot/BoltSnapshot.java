@@ -34,8 +34,8 @@ public final class BoltSnapshot implements OpenReaders.Reader {
     static final int CHUNK_BYTES = 32 << 10;
 
     /**
-     * An additional bucket with the unchanged records of {@link Bucket#CLUSTER}. etcd's form of the cluster version lacks the
-     * features, on which the effect of later log entries depends.
+     * An additional bucket with the unchanged records of {@link Bucket#CLUSTER}. etcd's form of the cluster version
+     * lacks the features, on which the effect of later log entries depends.
      */
     public static final String VERSION_BUCKET = "versions";
 
@@ -83,7 +83,9 @@ public final class BoltSnapshot implements OpenReaders.Reader {
                 NamedBucket.all(state.options().extensions()));
     }
 
-    /** Starts a snapshot of etcd's buckets of a store that is not in use. It first reads the whole store to measure it. */
+    /**
+     * Starts a snapshot of etcd's buckets of a store that is not in use. It first reads the whole store to measure it.
+     */
     public static BoltSnapshot ofEtcdBuckets(Backend backend, LongConsumer onBytesMeasured) {
         long records = 0;
         long bytes = 0;
@@ -113,8 +115,9 @@ public final class BoltSnapshot implements OpenReaders.Reader {
             if (bucket == Bucket.KEY) continue;
             dryRun.bucket(RecordCodec.utf8(named.name()));
             try (var records = view.scan(bucket, FIRST, null)) {
-                while (records.next())
+                while (records.next()) {
                     dryRun.put(records.key(), EtcdRecords.value(view, bucket, records.key(), records.value()));
+                }
             }
         }
         writeVersions(dryRun);
@@ -130,7 +133,8 @@ public final class BoltSnapshot implements OpenReaders.Reader {
     }
 
     /**
-     * Returns a writer for the records of a snapshot file that gives the cluster version its feature level back, if the file has one.
+     * Returns a writer for the records of a snapshot file that gives the cluster version its feature level back, if the
+     * file has one.
      *
      * @param known the buckets that the caller restores
      * @throws IOException if the file cannot be read, or may hold state that this build does not know
@@ -145,18 +149,22 @@ public final class BoltSnapshot implements OpenReaders.Reader {
         if (saved == null) return store;
         try {
             var version = ServerVersion.parse(RecordCodec.text(saved));
-            if (version.level() > ServerVersion.CURRENT.level())
+            if (version.level() > ServerVersion.CURRENT.level()) {
                 throw new IOException("the snapshot has features that this release lacks: restore it with actd "
                         + version.release() + " or later");
-            if (version.isObsolete())
+            }
+            if (version.isObsolete()) {
                 throw new IOException(
                         "the snapshot is older than actd " + ServerVersion.OLDEST_ACTD + ", and is not supported");
+            }
         } catch (IllegalArgumentException e) {
             throw new IOException("the cluster version of the snapshot is corrupt", e);
         }
         for (var name : file.buckets()) {
             if (name.equals(VERSION_BUCKET)
-                    || known.stream().anyMatch(bucket -> bucket.name().equals(name))) continue;
+                    || known.stream().anyMatch(bucket -> bucket.name().equals(name))) {
+                continue;
+            }
             file.read(name, (key, value) -> {
                 throw new IOException("the snapshot has records in the bucket \"" + name
                         + "\", which belongs to an extension that this build of actd lacks");

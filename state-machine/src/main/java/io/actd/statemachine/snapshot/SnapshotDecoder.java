@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotDecoder {
 
-    /** Receives a record. The type is the number of a bucket or a constant of the encoder. The value is valid only during the call. */
+    /**
+     * Receives a record. The type is the number of a bucket or a constant of the encoder. The value is valid only
+     * during the call.
+     */
     interface Sink {
         void accept(byte type, byte[] key, ByteBuffer value);
     }
@@ -46,8 +49,9 @@ final class SnapshotDecoder {
         var content = chunk.slice(chunk.position(), length);
         crc.update(content.duplicate());
         int stated = chunk.getInt(chunk.position() + length);
-        if (stated != (int) crc.getValue())
+        if (stated != (int) crc.getValue()) {
             throw new CorruptSnapshotException("checksum mismatch after record " + recordCount);
+        }
         append(content);
         while (decodeNext()) {}
         if (finished && pending.hasRemaining()) throw new CorruptSnapshotException("bytes after the trailer");
@@ -71,8 +75,9 @@ final class SnapshotDecoder {
         if (!pending.hasRemaining() || finished) return false;
         if (header == null) {
             header = SnapshotHeader.decode(pending);
-            if (header != null && !header.equals(expected))
+            if (header != null && !header.equals(expected)) {
                 throw new CorruptSnapshotException("snapshot of " + header + " instead of " + expected);
+            }
             return header != null;
         }
         return pending.get(pending.position()) == SnapshotEncoder.TRAILER ? decodeTrailer() : decodeRecord();
@@ -92,8 +97,9 @@ final class SnapshotDecoder {
         int at = pending.position();
         int keyBytes = pending.getInt(at + 1);
         int valueBytes = pending.getInt(at + 1 + Integer.BYTES);
-        if (keyBytes < 0 || valueBytes < 0)
+        if (keyBytes < 0 || valueBytes < 0) {
             throw new CorruptSnapshotException("negative record size after record " + recordCount);
+        }
         if (pending.remaining() < (long) SnapshotEncoder.RECORD_HEADER_BYTES + keyBytes + valueBytes) return false;
         byte type = pending.get();
 

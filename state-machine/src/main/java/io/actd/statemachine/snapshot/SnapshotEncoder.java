@@ -27,13 +27,18 @@ public final class SnapshotEncoder implements AutoCloseable {
     static final int RECORD_HEADER_BYTES = 1 + 2 * Integer.BYTES;
     static final byte TRAILER = 0;
 
-    /** Takes the place of the bucket in a record that has the {@link Backend.Cursor#digest digest} of a revision instead of its value. */
+    /**
+     * Takes the place of the bucket in a record that has the {@link Backend.Cursor#digest digest} of a revision instead
+     * of its value.
+     */
     static final byte DIGEST = -1;
 
     /** Takes the place of the bucket in a record whose value is the next part of the file of the index checkpoint. */
     static final byte CHECKPOINT = -2;
 
-    /** A chunk ends early once its digests stand for this many chunks, so that each chunk is verified in a short time. */
+    /**
+     * A chunk ends early once its digests stand for this many chunks, so that each chunk is verified in a short time.
+     */
     private static final int MAX_DIGESTED_CHUNKS = 16;
 
     static final int TRAILER_BYTES = 1 + Long.BYTES;
@@ -179,7 +184,10 @@ public final class SnapshotEncoder implements AutoCloseable {
         recordCount++;
     }
 
-    /** Returns false at the end of the file, or if it cannot be read. The receiver then reads the records that its part does not cover. */
+    /**
+     * Returns false at the end of the file, or if it cannot be read. The receiver then reads the records that its part
+     * does not cover.
+     */
     private boolean encodeCheckpointPart() {
         if (checkpoint == null || checkpointOffset == checkpointBytes) return false;
         var part = ByteBuffer.allocate((int) Math.min(chunkBytes, checkpointBytes - checkpointOffset));

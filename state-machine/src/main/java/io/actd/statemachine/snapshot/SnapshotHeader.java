@@ -51,8 +51,9 @@ record SnapshotHeader(long incarnationId, SnapshotMetadata metadata) {
         var voters = ids(in);
         var learners = voters == null ? null : ids(in);
         if (voters == null || learners == null) return null;
-        if (!Collections.disjoint(voters, learners))
+        if (!Collections.disjoint(voters, learners)) {
             throw new CorruptSnapshotException("a member is voter and learner");
+        }
         from.position(in.position());
         return new SnapshotHeader(incarnationId, new SnapshotMetadata(index, term, Membership.of(voters, learners)));
     }

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * incomplete and is never used. Every batch is synced, so a crash leaves a store on which the next transfer can build.
  *
  * <p>That next transfer may carry a later snapshot, from another member. The revisions that both snapshots have are
- * identical, but a compaction may have deleted some in between. The restorer therefore compares the revisions that it has
- * kept with those of the snapshot. It deletes each one that the snapshot lacks, and fails if one is missing or differs.
- * The result is always an exact copy of the sender's store.
+ * identical, but a compaction may have deleted some in between. The restorer therefore compares the revisions that it
+ * has kept with those of the snapshot. It deletes each one that the snapshot lacks, and fails if one is missing or
+ * differs. The result is always an exact copy of the sender's store.
  *
  * <p>Blocking I/O; not thread-safe.
  */
@@ -35,7 +35,10 @@ public final class SnapshotRestorer implements AutoCloseable {
     /** The size of a batch, as a multiple of the chunk size. An interruption loses at most one batch. */
     private static final int BATCH_CHUNKS = 16;
 
-    /** Large values do not stay on the heap, so a batch of revisions grows to this size, or to a sixteenth of what has arrived. */
+    /**
+     * Large values do not stay on the heap, so a batch of revisions grows to this size, or to a sixteenth of what has
+     * arrived.
+     */
     private static final int MAX_BATCH_CHUNKS = 128;
 
     private static final int MAX_BATCH_RECORDS = 30_000;
@@ -90,7 +93,10 @@ public final class SnapshotRestorer implements AutoCloseable {
         return newest;
     }
 
-    /** Returns the key of the newest revision that an earlier transfer has left, or null if this one starts from nothing. */
+    /**
+     * Returns the key of the newest revision that an earlier transfer has left, or null if this one starts from
+     * nothing.
+     */
     public byte @Nullable [] resumeAfter() {
         return resumeAfter;
     }
@@ -102,11 +108,15 @@ public final class SnapshotRestorer implements AutoCloseable {
 
     private void accept(byte type, byte[] key, ByteBuffer value) {
         var bucket = Bucket.ofNumber(type);
-        if (bucket != null) put(bucket, key, value);
-        else if (type == SnapshotEncoder.DIGEST) compare(key, RecordCodec.copyOf(value));
-        else if (type == SnapshotEncoder.CHECKPOINT)
+        if (bucket != null) {
+            put(bucket, key, value);
+        } else if (type == SnapshotEncoder.DIGEST) {
+            compare(key, RecordCodec.copyOf(value));
+        } else if (type == SnapshotEncoder.CHECKPOINT) {
             inCheckpointDirectory(directory -> appendToCheckpoint(directory, value));
-        else throw new CorruptSnapshotException("unknown bucket " + type);
+        } else {
+            throw new CorruptSnapshotException("unknown bucket " + type);
+        }
     }
 
     private void put(Bucket bucket, byte[] key, ByteBuffer value) {
@@ -147,8 +157,9 @@ public final class SnapshotRestorer implements AutoCloseable {
 
     private void compare(byte[] key, byte[] digest) {
         var value = skipKeptTo(key);
-        if (value == null || !Arrays.equals(digest(value), digest))
+        if (value == null || !Arrays.equals(digest(value), digest)) {
             throw new CorruptSnapshotException("the revisions from the interrupted transfer differ from the sender's");
+        }
         recordBytes += (long) key.length + value.length;
 
         if (Arrays.equals(key, resumeAfter)) closeKept();
@@ -158,7 +169,9 @@ public final class SnapshotRestorer implements AutoCloseable {
         return Longs.toByteArray(Checksum.digest(value));
     }
 
-    /** Deletes the kept revisions before this key. Returns the value of the one with this key, or null if there is none. */
+    /**
+     * Deletes the kept revisions before this key. Returns the value of the one with this key, or null if there is none.
+     */
     private byte @Nullable [] skipKeptTo(byte[] key) {
         while (kept != null && kept.next()) {
             int order = Arrays.compareUnsigned(kept.key(), key);
@@ -193,16 +206,17 @@ public final class SnapshotRestorer implements AutoCloseable {
     /**
      * Adds the next chunk. After the last one, the store is complete and durable.
      *
-     * @throws CorruptSnapshotException if the chunk is out of order or corrupt, or if it contradicts the kept revisions.
-     *     The restorer is then unusable, and its store should be deleted
+     * @throws CorruptSnapshotException if the chunk is out of order or corrupt, or if it contradicts the kept
+     *     revisions. The restorer is then unusable, and its store should be deleted
      */
     public void add(ByteBuffer chunk, boolean last) {
         if (complete) throw new CorruptSnapshotException("chunk after the last one");
         chunkBytes = Math.max(chunkBytes, chunk.remaining());
         decoder.add(chunk);
-        if (decoder.isFinished() != last)
+        if (decoder.isFinished() != last) {
             throw new CorruptSnapshotException(
                     last ? "the snapshot is truncated" : "the trailer is not in the last chunk");
+        }
         if (last) complete();
         else if (isBatchFull()) write();
     }
@@ -215,8 +229,9 @@ public final class SnapshotRestorer implements AutoCloseable {
 
     private void complete() {
         // The backend only accepts new revisions above all that it has ever had.
-        if (kept != null)
+        if (kept != null) {
             throw new CorruptSnapshotException("the interrupted transfer had newer revisions than the sender");
+        }
         write();
         if (completion.isEmpty()) throw new CorruptSnapshotException("the snapshot has no consistent index");
 

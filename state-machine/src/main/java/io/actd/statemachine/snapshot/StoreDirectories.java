@@ -61,8 +61,8 @@ public final class StoreDirectories {
 
     /**
      * Opens the store that matches the WAL. If the newest store is another one and is readable, it becomes the pending
-     * store. All others are deleted, in whatever state a crash left them. If no store matches, nothing is deleted and the oldest one is
-     * opened, so that the caller can diagnose the mismatch.
+     * store. All others are deleted, in whatever state a crash left them. If no store matches, nothing is deleted and
+     * the oldest one is opened, so that the caller can diagnose the mismatch.
      *
      * @throws UncheckedIOException if no store matches and one cannot be read; a {@link CorruptStoreException} if that
      *     one is damaged
@@ -100,7 +100,10 @@ public final class StoreDirectories {
         return open(names.getFirst());
     }
 
-    /** A storage engine cannot open a database whose creation a power loss has interrupted, and cannot tell it from a corrupt one. */
+    /**
+     * A storage engine cannot open a database whose creation a power loss has interrupted, and cannot tell it from a
+     * corrupt one.
+     */
     private OpenStore openOrCreateInitial() {
         var disk = environment.disk();
         var marker = parent.resolve(CREATING);
@@ -231,7 +234,9 @@ public final class StoreDirectories {
         return name;
     }
 
-    /** Deletes the pending store, which must be closed, if it was created for a snapshot up to this index. Blocking I/O. */
+    /**
+     * Deletes the pending store, which must be closed, if it was created for a snapshot up to this index. Blocking I/O.
+     */
     public void deletePendingUpTo(long index) {
         if (pendingIndex != 0 && pendingIndex <= index) delete(takePending());
     }

@@ -22,8 +22,9 @@ class KeyRangesTest {
         var keys = new ArrayList<>(letters);
         for (int from = 0, length = 2; length <= 3; length++) {
             int to = keys.size();
-            for (; from < to; from++)
+            for (; from < to; from++) {
                 for (var letter : letters) keys.add(keys.get(from).concat(letter));
+            }
         }
         return keys;
     }

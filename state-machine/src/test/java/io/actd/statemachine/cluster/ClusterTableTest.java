@@ -20,8 +20,9 @@ class ClusterTableTest {
         var table = new ClusterTable(new BufferedBackend(new MemoryBackend(), new Failpoints()), ServerVersion.CURRENT);
         table.put(Member.newBuilder().setID(1).build());
         var writer = CompletableFuture.runAsync(() -> {
-            for (long id = 2; id < 500; id++)
+            for (long id = 2; id < 500; id++) {
                 table.replace(id - 1, Member.newBuilder().setID(id).build(), new MemberRegistration(id, true));
+            }
         });
         while (!writer.isDone()) assertEquals(1, table.all().size());
         writer.join();

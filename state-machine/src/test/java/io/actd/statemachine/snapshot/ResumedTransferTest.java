@@ -98,8 +98,9 @@ class ResumedTransferTest {
     @ValueSource(booleans = {false, true})
     void senderHasCompacted_deletedRecordsDoNotSurvive(boolean sendsDigests) {
         change(batch -> {
-            for (int main = 2; main <= 190; main += 2)
+            for (int main = 2; main <= 190; main += 2) {
                 if (main % 10 != 0 || main > 100) batch.delete(Bucket.KEY, revision(main));
+            }
             batch.delete(Bucket.ALARM, value(1));
         });
         transfer(ALL, sendsDigests);

@@ -54,8 +54,9 @@ final class SampleStores {
     static List<SnapshotEncoder.Chunk> chunks(Backend backend, int chunkBytes) {
         var chunks = new ArrayList<SnapshotEncoder.Chunk>();
         try (var snapshot = SnapshotEncoder.of(backend.view(), CLUSTER, chunkBytes)) {
-            do chunks.add(snapshot.next());
-            while (!chunks.getLast().last());
+            do {
+                chunks.add(snapshot.next());
+            } while (!chunks.getLast().last());
         }
         return chunks;
     }
@@ -66,8 +67,9 @@ final class SampleStores {
         var records = new ArrayList<String>();
         for (var bucket : Bucket.values()) {
             try (var cursor = backend.scan(bucket, new byte[0], null)) {
-                while (cursor.next())
+                while (cursor.next()) {
                     records.add(bucket + " " + hex.formatHex(cursor.key()) + " " + hex.formatHex(cursor.value()));
+                }
             }
         }
         return records;

@@ -108,8 +108,9 @@ class StoreDirectoriesTest {
     /** Performs the same steps as the actors, in the same order. */
     private void install(Wal wal, Backend leader, SnapshotMetadata metadata) {
         try (var restorer = stores.newRestorer(CLUSTER, metadata)) {
-            for (var chunk : SampleStores.chunks(leader, 300))
+            for (var chunk : SampleStores.chunks(leader, 300)) {
                 restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
+            }
         }
         wal.append(new WalBatch(List.of(), new HardState(3, 0, metadata.index()), metadata, true));
         stores.delete("db");
@@ -151,8 +152,9 @@ class StoreDirectoriesTest {
         var leader = SampleStores.random(7, 100, 3);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
             try (var restorer = stores.newRestorer(CLUSTER, metadata(100, 3))) {
-                for (var chunk : SampleStores.chunks(leader, 300))
+                for (var chunk : SampleStores.chunks(leader, 300)) {
                     restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
+                }
             }
             // The member then caught up through the log, and kept its current store.
             wal.append(new WalBatch(entries(3, 1, 200), new HardState(3, 1, 200), null, true));
@@ -204,8 +206,9 @@ class StoreDirectoriesTest {
                 fill(old, 40, 2);
             }
             try (var restorer = realStores.newRestorer(CLUSTER, metadata(100, 3))) {
-                for (var chunk : SampleStores.chunks(leader, 300))
+                for (var chunk : SampleStores.chunks(leader, 300)) {
                     restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
+                }
             }
             wal.append(new WalBatch(List.of(), new HardState(3, 0, 100), metadata(100, 3), true));
         }

@@ -50,32 +50,33 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--no-write",
-            description =
-                    "only print the results; implied by --baseline (except with --sizes), --flag, --tls, and other than 1 or 3 members")
+            description = "only print the results; implied by --baseline (except with"
+                    + " --sizes), --flag, --tls, and other than 1 or 3 members")
     private boolean noWrite;
 
     @Option(
             names = "--seconds",
-            description =
-                    "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle, 30 for cluster, 60 for ordinary and 25 for puts), or of the load of --large (default: 1800)")
+            description = "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle, 30"
+                    + " for cluster, 60 for ordinary and 25 for puts), or of the load of --large (default:"
+                    + " 1800)")
     private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(
             names = "--rounds",
-            description =
-                    "measured rounds (default: 2; with --failures 1; with --start 3; with --managed 4; with --kubernetes 1, and twice as many of update)")
+            description = "measured rounds (default: 2; with --failures 1; with --start 3; with"
+                    + " --managed 4; with --kubernetes 1, and twice as many of update)")
     private Optional<Integer> roundsOption = Optional.empty();
 
     @Option(
             names = "--runs",
-            description =
-                    "repeat everything on new members, and report the medians (default: ${DEFAULT-VALUE}); for single requests, --kubernetes, --start and --sizes")
+            description = "repeat everything on new members, and report the medians (default:"
+                    + " ${DEFAULT-VALUE}); for single requests, --kubernetes, --start and --sizes")
     private int runs = 1;
 
     @Option(
             names = "--warm-up",
-            description =
-                    "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and twice that for a cluster; with --fairness 3; with --failures 45)")
+            description = "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and"
+                    + " twice that for a cluster; with --fairness 3; with --failures 45)")
     private Optional<Integer> warmUpOption = Optional.empty();
 
     @Option(names = "--only", description = "regular expression: workloads to run")
@@ -91,14 +92,15 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--kubernetes",
-            description =
-                    "measure the load of a Kubernetes API server instead, with etcd's Go client (needs Go), after a start and in the steady state")
+            description = "measure the load of a Kubernetes API server instead, with etcd's Go"
+                    + " client (needs Go), after a start and in the steady state")
     private boolean kubernetes;
 
     @Option(
             names = "--start",
-            description =
-                    "measure new members instead (needs Go). --only selects from idle (start time and RSS of one), cluster (CPU time of three idle members), ordinary (240 requests a second on three) and puts (on three)")
+            description = "measure new members instead (needs Go). --only selects from idle (start time"
+                    + " and RSS of one), cluster (CPU time of three idle members), ordinary (240"
+                    + " requests a second on three) and puts (on three)")
     private boolean start;
 
     @Option(
@@ -108,27 +110,29 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--fairness",
-            description =
-                    "measure instead a modest client beside aggressors, on three members (needs Go). --only selects from none, small-puts, events, lists, watches, undo, connections, large-puts and leases. A full run rewrites its section in testing/bench/RESULTS.md")
+            description = "measure instead a modest client beside aggressors, on three members (needs Go)."
+                    + " --only selects from none, small-puts, events, lists, watches, undo, connections,"
+                    + " large-puts and leases. A full run rewrites its section in testing/bench/RESULTS.md")
     private boolean fairness;
 
     @Option(
             names = "--failures",
-            description =
-                    "measure instead what clients notice of the faults of one member (needs root, Go, nft and loop devices). --only selects from silent, cut-off, slow, hanging-disk, full-disk, stopped, killed and damaged-store, each with -leader or -follower")
+            description = "measure instead what clients notice of the faults of one member (needs root, Go, nft"
+                    + " and loop devices). --only selects from silent, cut-off, slow, hanging-disk,"
+                    + " full-disk, stopped, killed and damaged-store, each with -leader or -follower")
     private boolean failures;
 
     @Option(
             names = "--servers",
             split = ",",
-            description =
-                    "with --failures, --fairness, --sizes or --large: which of actd, etcd and baseline to run (default: actd, and except with --large the other one)")
+            description = "with --failures, --fairness, --sizes or --large: which of actd, etcd and baseline"
+                    + " to run (default: actd, and except with --large the other one)")
     private List<String> servers = List.of();
 
     @Option(
             names = "--managed",
-            description =
-                    "measure instead five members of actd with managed membership. --only selects from watchers (on replicas) and repair (of killed voters)")
+            description = "measure instead five members of actd with managed membership. --only selects"
+                    + " from watchers (on replicas) and repair (of killed voters)")
     private boolean managed;
 
     @Option(
@@ -140,8 +144,9 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--memory",
             paramLabel = "MINUTES",
-            description =
-                    "instead run three members of actd in cgroups under steady load (needs root); fails if one exits or its memory still grows at the end. Warm-up takes up to an hour, so use 120")
+            description = "instead run three members of actd in cgroups under steady load"
+                    + " (needs root); fails if one exits or its memory still grows at the"
+                    + " end. Warm-up takes up to an hour, so use 120")
     private Optional<Integer> memoryMinutes = Optional.empty();
 
     @Option(
@@ -153,8 +158,8 @@ public final class Bench implements Callable<Integer> {
             names = "--sizes",
             split = ",",
             paramLabel = "KEYSxBYTES",
-            description =
-                    "measure instead one member with a store of each of these sizes, such as 1000000x2048, and add the results to docs/operations/sizing.md. --only selects rows")
+            description = "measure instead one member with a store of each of these sizes, such as 1000000x2048,"
+                    + " and add the results to docs/operations/sizing.md. --only selects rows")
     private List<StoreSize> sizes = List.of();
 
     @Option(
@@ -162,8 +167,9 @@ public final class Bench implements Callable<Integer> {
             arity = "0..1",
             fallbackValue = "5000000x4096",
             paramLabel = "KEYSxBYTES",
-            description =
-                    "instead run one member with a large store (default: ${FALLBACK-VALUE}) in a cgroup under load (needs root), with a kill, a new member, a snapshot and a restore; fails if a hash differs or a request fails")
+            description = "instead run one member with a large store (default: ${FALLBACK-VALUE}) in a"
+                    + " cgroup under load (needs root), with a kill, a new member, a snapshot and a"
+                    + " restore; fails if a hash differs or a request fails")
     private Optional<StoreSize> large = Optional.empty();
 
     @Option(names = "--rate", description = "with --large: updates per second (default: ${DEFAULT-VALUE})")
@@ -206,10 +212,11 @@ public final class Bench implements Callable<Integer> {
             measureSizes(workDir);
             return 0;
         }
-        if (memoryMinutes.isPresent())
+        if (memoryMinutes.isPresent()) {
             return new MemoryBenchmark(memoryMinutes.get(), limitMib.orElse(384), out).run(actd, flags, workDir)
                     ? 0
                     : 1;
+        }
         ServerUnderTest.Starter startActd =
                 size -> new ServerUnderTest("actd", size, usesTls(), workDir).start(actd, flags);
         ServerUnderTest.Starter startEtcd =
@@ -235,12 +242,15 @@ public final class Bench implements Callable<Integer> {
     }
 
     private void compareNewMembers(StartBenchmark benchmark, ResultsFile results) throws Exception {
-        if (only.matcher("idle").find())
+        if (only.matcher("idle").find()) {
             results.add("start-idle", benchmark.idleMember(roundsOption.orElse(3), secondsOption.orElse(6)));
-        if (only.matcher("cluster").find())
+        }
+        if (only.matcher("cluster").find()) {
             results.add("start-idle-cluster", benchmark.idleCluster(secondsOption.orElse(30)));
-        if (only.matcher("ordinary").find())
+        }
+        if (only.matcher("ordinary").find()) {
             results.add("start-puts", benchmark.ordinaryLoad(secondsOption.orElse(60)));
+        }
         if (only.matcher("puts").find()) results.add("start-puts", benchmark.firstPuts(secondsOption.orElse(25)));
     }
 
@@ -249,13 +259,18 @@ public final class Bench implements Callable<Integer> {
             throws Exception {
         try (var ours = startActd.start(members);
                 var theirs = startEtcd.start(members)) {
-            if (kubernetes)
+            if (kubernetes) {
                 new KubernetesBenchmark(workDir, members, steadyState(10, 1, 60)).compare(ours, theirs, only, results);
-            else compareRequests(ours, theirs, results);
+            } else {
+                compareRequests(ours, theirs, results);
+            }
         }
     }
 
-    /** Kills the members and load generators, even if the run was interrupted, and deletes their data but not their logs. */
+    /**
+     * Kills the members and load generators, even if the run was interrupted, and deletes their data but not their
+     * logs.
+     */
     private static void cleanUp(Path workDir) {
         var processes = ProcessHandle.current().descendants().toList();
         processes.forEach(ProcessHandle::destroyForcibly);
@@ -314,8 +329,9 @@ public final class Bench implements Callable<Integer> {
         boolean complete = true;
         try {
             for (int round = 0; round < roundsOption.orElse(1); round++) {
-                for (var name : round % 2 == 0 ? names : names.reversed())
+                for (var name : round % 2 == 0 ? names : names.reversed()) {
                     complete &= benchmark.run(name, launcher(name), flags(name));
+                }
             }
         } finally {
             report.write(Path.of(""), baseline.isEmpty() && flags.isEmpty() && !noWrite);

@@ -5,7 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Makes certificates with {@code openssl}, once for each directory, and returns the flags with which a member uses them. */
+/**
+ * Makes certificates with {@code openssl}, once for each directory, and returns the flags with which a member uses
+ * them.
+ */
 final class Certificates {
     private static final String LOOPBACK = " -addext subjectAltName=IP:127.0.0.1";
 

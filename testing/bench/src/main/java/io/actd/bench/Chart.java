@@ -31,7 +31,10 @@ final class Chart {
 
     private Chart() {}
 
-    /** Draws a bar for each ratio of actd to etcd, on a logarithmic axis. Its colour is that of the server that needs less. */
+    /**
+     * Draws a bar for each ratio of actd to etcd, on a logarithmic axis. Its colour is that of the server that needs
+     * less.
+     */
     static String ratios(List<String> titles, List<String> cells) {
         var chart = new Chart();
         int height = titles.size() * BAR_PITCH;

@@ -106,9 +106,10 @@ final class ClientLoad {
     /** Begins to wait for the {@link #LAST_VALUE}. */
     void checkWatches(Duration timeout) throws Exception {
         client.onRecovery();
-        for (var watch : watches)
+        for (var watch : watches) {
             watch.loss.completeOnTimeout(
                     loss(watch.title, "it delivers no events"), timeout.toMillis(), TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Waits for the checks. The client has stopped sending at {@code endSeconds} after the fault. */

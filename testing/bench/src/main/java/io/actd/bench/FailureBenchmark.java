@@ -58,8 +58,9 @@ record FailureBenchmark(List<Fault> faults, Duration warmUp, Path workDir, Failu
                 if (warmProcesses.add(cluster.server.process(member).pid())) cold++;
             }
             if (cold > 0) warmUp(cluster, warmUp.multipliedBy(cold).dividedBy(FaultCluster.MEMBERS.size()));
-            for (int member : FaultCluster.MEMBERS)
+            for (int member : FaultCluster.MEMBERS) {
                 Preconditions.checkState(cluster.awaitReady(member), "a member was not ready before the fault");
+            }
             Outcome outcome;
             try (var run = new FaultRun(cluster, remaining.element(), out)) {
                 outcome = run.play();

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A modest victim beside each aggressor, on three members. Each is a process of {@code testing/bench/kubernetes-load}, so
- * that the aggressor's scheduler and garbage collector do not delay the victim.
+ * A modest victim beside each aggressor, on three members. Each is a process of {@code testing/bench/kubernetes-load},
+ * so that the aggressor's scheduler and garbage collector do not delay the victim.
  *
  * @param only selects the aggressors by their workload, and "leases"
  */
@@ -98,8 +98,9 @@ record FairnessBenchmark(int warmUpSeconds, int seconds, Pattern only) {
             ServerUnderTest target, Members members, String workload, int connections, String... options)
             throws IOException {
         var generator = KubernetesBenchmark.startGenerator(target, members, workload, connections, options);
-        if (generator.inputReader(UTF_8).readLine() == null)
+        if (generator.inputReader(UTF_8).readLine() == null) {
             throw new IOException(workload + " failed on " + target.name);
+        }
         return generator;
     }
 

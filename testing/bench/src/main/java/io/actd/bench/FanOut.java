@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Puts a key that all watchers watch, and puts it again when the last watcher has the event. Counts delivered events and
- * measures the time from the put to each delivery.
+ * Puts a key that all watchers watch, and puts it again when the last watcher has the event. Counts delivered events
+ * and measures the time from the put to each delivery.
  */
 record FanOut(String name, int watchers) implements Workload {
     private static final PutRequest PUT = Workloads.put("f", 0);

@@ -63,8 +63,9 @@ final class FaultCluster implements Closeable {
     /** Drops the packets of the member's connections to and from its peers, until the result is closed. */
     Closeable cutOff(int member) throws IOException {
         for (var match :
-                List.of("ct mark " + port(member), "tcp dport " + peerPort(member), "tcp sport " + peerPort(member)))
+                List.of("ct mark " + port(member), "tcp dport " + peerPort(member), "tcp sport " + peerPort(member))) {
             Commands.run("nft", "add rule ip faults in " + match + " drop");
+        }
         return () -> Commands.run("nft", "flush chain ip faults in");
     }
 

@@ -105,8 +105,9 @@ record FaultInjector(FaultCluster cluster, int member, Fault.Kind kind) {
     private static void zeroEverySecondBlock(Path file) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             long size = channel.size();
-            for (long offset = 0; offset < size; offset += 2 * BLOCK_BYTES)
+            for (long offset = 0; offset < size; offset += 2 * BLOCK_BYTES) {
                 channel.write(ByteBuffer.allocate((int) Math.min(BLOCK_BYTES, size - offset)), offset);
+            }
         }
     }
 }

@@ -24,8 +24,7 @@ import java.util.regex.Pattern;
  * for each write.
  *
  * @param request a Put or a Range
- * @param json whether to use the JSON gateway, which speaks only HTTP/1.1, so each stream gets its own
- *     connection
+ * @param json whether to use the JSON gateway, which speaks only HTTP/1.1, so each stream gets its own connection
  * @param connections the number of connections, spread over the members
  * @param streams the number of requests in flight on each connection
  * @param perSecond requests per second; 0 for as many as possible. At a fixed rate, latencies of the first second are

@@ -39,8 +39,9 @@ final class JetcdClient implements ClientUnderTest {
         for (int probe = 0; probe < MAX_PROBES; probe++) {
             latest.add(
                     await(client.getKVClient().get(bytes("probe"))).getHeader().getMemberId());
-            if (Set.copyOf(latest).size() == FaultCluster.MEMBERS.size() && Objects.equals(latest.peek(), memberId))
+            if (Set.copyOf(latest).size() == FaultCluster.MEMBERS.size() && Objects.equals(latest.peek(), memberId)) {
                 return;
+            }
         }
         throw new IOException("jetcd does not use all members");
     }
@@ -64,8 +65,9 @@ final class JetcdClient implements ClientUnderTest {
         var listener = Watch.listener(
                 response -> {
                     created.complete(true);
-                    for (var event : response.getEvents())
+                    for (var event : response.getEvents()) {
                         watcher.onValue().accept(event.getKeyValue().getValue().toString(StandardCharsets.UTF_8));
+                    }
                 },
                 error -> lastError.set(Calls.describe(error)),
                 () -> watcher.onEnd().accept(String.valueOf(lastError.get())));

@@ -109,7 +109,9 @@ record KubernetesBenchmark(Path pki, int members, SteadyState steadyState) {
         }
     }
 
-    /** Reads the generator's result: the elapsed seconds and the failures, then one latency in microseconds per line. */
+    /**
+     * Reads the generator's result: the elapsed seconds and the failures, then one latency in microseconds per line.
+     */
     static Sample parse(List<String> lines, ResourceUsage.Totals used) {
         var totals = lines.getFirst().split(" ", -1);
         var micros = lines.stream().skip(1).mapToLong(Long::parseLong).toArray();

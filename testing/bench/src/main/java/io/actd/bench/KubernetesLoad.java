@@ -33,9 +33,11 @@ import java.util.function.Consumer;
 
 /**
  * The requests of a Kubernetes API server at a fixed rate, on one connection to one member. It checks the responses: a
- * pod must have the revision of its last acknowledged update, a list must be complete, and the watch must miss no revision.
+ * pod must have the revision of its last acknowledged update, a list must be complete, and the watch must miss no
+ * revision.
  *
- * <p>For each update it sends one Get. For 20 updates it creates an event with a lease, and for 100 it reads a page of a list.
+ * <p>For each update it sends one Get. For 20 updates it creates an event with a lease, and for 100 it reads a page of
+ * a list.
  */
 final class KubernetesLoad implements AutoCloseable {
     private static final int WRITERS = 16;
@@ -158,9 +160,11 @@ final class KubernetesLoad implements AutoCloseable {
         txn.addFailureBuilder().getRequestRangeBuilder().setKey(key);
         try {
             var response = call("update", connection, KVGrpc.getTxnMethod(), txn.build());
-            if (response.getSucceeded())
+            if (response.getSucceeded()) {
                 pods.setRevision(pod, response.getHeader().getRevision());
-            else checkRevision(pod, response.getResponses(0).getResponseRange());
+            } else {
+                checkRevision(pod, response.getResponses(0).getResponseRange());
+            }
         } catch (StatusRuntimeException e) {
             pods.setRevision(pod, -revision); // The sign says that this update may still take effect.
             throw e;
@@ -171,9 +175,10 @@ final class KubernetesLoad implements AutoCloseable {
         long expected = pods.revision(pod);
         long actual = response.getKvsCount() == 0 ? 0 : response.getKvs(0).getModRevision();
         if (actual == Math.abs(expected)) return;
-        if (expected > 0 || actual < -expected)
+        if (expected > 0 || actual < -expected) {
             onViolation.accept(
                     pods.key(pod).toStringUtf8() + " has revision " + actual + " instead of " + Math.abs(expected));
+        }
         pods.setRevision(pod, actual);
     }
 
@@ -198,8 +203,9 @@ final class KubernetesLoad implements AutoCloseable {
             long complete = page.getKvsList().stream()
                     .filter(pod -> pod.getValue().size() == pods.size().valueBytes())
                     .count();
-            if (complete != Math.min(Pods.PAGE_KEYS, end - first))
+            if (complete != Math.min(Pods.PAGE_KEYS, end - first)) {
                 onViolation.accept("the page at " + request.getKey().toStringUtf8() + " has " + complete + " pods");
+            }
         }
     }
 
@@ -216,8 +222,9 @@ final class KubernetesLoad implements AutoCloseable {
             long previous = -1;
             for (var event : response.getEventsList()) {
                 long revision = event.getKv().getModRevision();
-                if (revision != previous && revision != watchedRevision + 1)
+                if (revision != previous && revision != watchedRevision + 1) {
                     onViolation.accept("the watch delivered revision " + revision + " after " + watchedRevision);
+                }
                 previous = revision;
                 watchedRevision = revision;
             }
@@ -250,7 +257,9 @@ final class KubernetesLoad implements AutoCloseable {
         }
     }
 
-    /** Unlike the API server, it waits until the revisions are removed, so that the latency says how long that takes. */
+    /**
+     * Unlike the API server, it waits until the revisions are removed, so that the latency says how long that takes.
+     */
     private void compact(long revision) {
         var request = CompactionRequest.newBuilder()
                 .setRevision(revision)

@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
-/** The latencies of successful requests, by their kind and by the phase of a run in which they end. Each takes 8 bytes. Thread-safe. */
+/**
+ * The latencies of successful requests, by their kind and by the phase of a run in which they end. Each takes 8 bytes.
+ * Thread-safe.
+ */
 final class Latencies {
     private final Map<String, Map<String, LongStream.Builder>> microsByPhase = new LinkedHashMap<>();
     private String phase = "start";

@@ -6,11 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** One run of a workload whose clients are in this JVM: its connections to the leader, and its latencies. Thread-safe. */
+/**
+ * One run of a workload whose clients are in this JVM: its connections to the leader, and its latencies. Thread-safe.
+ */
 final class Measurement implements AutoCloseable {
     private static final int CONNECTIONS = 4;
 
-    /** Generates load until {@link System#nanoTime} reaches the given value, and returns the number of failed operations. */
+    /**
+     * Generates load until {@link System#nanoTime} reaches the given value, and returns the number of failed
+     * operations.
+     */
     interface Load {
         long runUntil(long endNanos) throws Exception;
     }

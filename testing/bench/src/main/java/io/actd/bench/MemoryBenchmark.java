@@ -58,9 +58,11 @@ record MemoryBenchmark(int minutes, int limitMib, PrintStream out) {
             for (var member : members) {
                 member.samplesMib.add(member.cgroup.anonymousMib());
                 out.printf(Locale.ROOT, " %6.1f", member.samplesMib.getLast());
-                if (member.cgroup.oomKills() > 0)
+                if (member.cgroup.oomKills() > 0) {
                     problems.add("member " + member.number + " was killed for lack of memory");
-                else if (!member.cgroup.hasProcesses()) problems.add("member " + member.number + " has exited");
+                } else if (!member.cgroup.hasProcesses()) {
+                    problems.add("member " + member.number + " has exited");
+                }
             }
             out.println();
             if (!problems.isEmpty()) return problems;

@@ -23,13 +23,17 @@ record MemoryCgroup(Path directory, boolean v1) {
             if (fields[1].isEmpty()) own = mount.resolve(fields[2].substring(1));
         }
         for (var group = own; group != null && group.startsWith(mount); group = group.getParent()) {
-            if (Files.readString(group.resolve("cgroup.subtree_control")).contains("memory"))
+            if (Files.readString(group.resolve("cgroup.subtree_control")).contains("memory")) {
                 return new MemoryCgroup(group, false);
+            }
         }
         throw new IOException("neither " + own + " nor an ancestor has memory in its cgroup.subtree_control");
     }
 
-    /** Creates a group without swap, which is removed when this JVM exits if its processes have ended. Usually requires root. */
+    /**
+     * Creates a group without swap, which is removed when this JVM exits if its processes have ended. Usually requires
+     * root.
+     */
     MemoryCgroup createChild(String name, long limitMib) throws IOException {
         var child = Files.createDirectory(directory.resolve(name));
         child.toFile().deleteOnExit(); // after the shutdown hook that kills the members
@@ -59,8 +63,9 @@ record MemoryCgroup(Path directory, boolean v1) {
     }
 
     private long read(String file, String key) throws IOException {
-        for (var line : Files.readAllLines(directory.resolve(file)))
+        for (var line : Files.readAllLines(directory.resolve(file))) {
             if (line.startsWith(key + " ")) return Long.parseLong(line.substring(key.length() + 1));
+        }
         throw new IOException(directory.resolve(file) + " has no " + key);
     }
 }

@@ -123,8 +123,9 @@ final class PatroniClient implements ClientUnderTest {
             try {
                 while (true) {
                     var response = call("lease/keepalive", Map.of("ID", lease));
-                    if (!(response.get("result") instanceof JsonObject result && result.has("TTL")))
+                    if (!(response.get("result") instanceof JsonObject result && result.has("TTL"))) {
                         throw new IOException("a keep-alive has returned no TTL");
+                    }
                     Thread.sleep(LOOP_WAIT);
                 }
             } catch (IOException | InterruptedException | JsonParseException e) {

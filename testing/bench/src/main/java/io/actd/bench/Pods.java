@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /**
  * The contents of a large store: keys such as {@code /registry/pods/team-017/worker-3fa85c01}, with random values.
  *
- * <p>The pods are numbered from 0 in the order of their keys. A client therefore knows where each page of a list begins,
- * and need not decode the previous page.
+ * <p>The pods are numbered from 0 in the order of their keys. A client therefore knows where each page of a list
+ * begins, and need not decode the previous page.
  */
 final class Pods {
     static final int PAGE_KEYS = 500;
@@ -122,7 +122,9 @@ final class Pods {
         };
         try (var threads = Executors.newFixedThreadPool(WRITERS)) {
             for (var result : threads.invokeAll(
-                    Stream.generate(() -> writer).limit(WRITERS).toList())) result.get();
+                    Stream.generate(() -> writer).limit(WRITERS).toList())) {
+                result.get();
+            }
         } finally {
             channel.shutdownNow();
         }

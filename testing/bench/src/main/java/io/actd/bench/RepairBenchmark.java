@@ -52,7 +52,9 @@ record RepairBenchmark(ServerUnderTest cluster) {
         return ports.getFirst();
     }
 
-    /** Kills a voter, and returns the time beyond the grace period until all running members list three other voters. */
+    /**
+     * Kills a voter, and returns the time beyond the grace period until all running members list three other voters.
+     */
     private double secondsToReplace(int voterPort) {
         long killed = ServerUnderTest.status(voterPort).getHeader().getMemberId();
         long startNanos = System.nanoTime();
@@ -70,7 +72,8 @@ record RepairBenchmark(ServerUnderTest cluster) {
     }
 
     private void awaitAll(String what, Predicate<Integer> holdsAtPort) {
-        for (int port : cluster.ports(ServerUnderTest.Members.ALL))
+        for (int port : cluster.ports(ServerUnderTest.Members.ALL)) {
             Polling.await(what, TIMEOUT, POLL_INTERVAL, () -> Optional.of(port).filter(holdsAtPort));
+        }
     }
 }

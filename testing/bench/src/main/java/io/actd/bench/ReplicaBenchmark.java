@@ -64,7 +64,10 @@ record ReplicaBenchmark(int seconds, int rounds, int warmUpSeconds) {
                 .leaderMillisPerSecond(cluster, cluster.ports(ServerUnderTest.Members.REPLICAS));
     }
 
-    /** Runs one round with the watchers at these client ports; with none if there is no port. Excludes the JIT compiler's time. */
+    /**
+     * Runs one round with the watchers at these client ports; with none if there is no port. Excludes the JIT
+     * compiler's time.
+     */
     private double leaderMillisPerSecond(ServerUnderTest cluster, List<Integer> ports) throws Exception {
         int watchers = ports.isEmpty() ? 0 : WATCHERS;
         var channels = IntStream.range(0, ports.isEmpty() ? 0 : CONNECTIONS)
@@ -72,11 +75,12 @@ record ReplicaBenchmark(int seconds, int rounds, int warmUpSeconds) {
                 .toList();
         try (var writer = new Measurement(cluster)) {
             var received = new Semaphore(0);
-            for (int i = 0; i < watchers; i++)
+            for (int i = 0; i < watchers; i++) {
                 FanOut.watch(
                         channels.get(i % CONNECTIONS),
                         PUT.getKey(),
                         response -> received.release(response.getCreated() ? 1 : response.getEventsCount()));
+            }
             acquire(received, watchers);
             var usage = cluster.usage(cluster.leaderPort());
             var rate = RateLimiter.create(PUTS_PER_SECOND);
@@ -101,8 +105,9 @@ record ReplicaBenchmark(int seconds, int rounds, int warmUpSeconds) {
     }
 
     private static void acquire(Semaphore received, int count) throws InterruptedException {
-        if (!received.tryAcquire(count, 1, TimeUnit.MINUTES))
+        if (!received.tryAcquire(count, 1, TimeUnit.MINUTES)) {
             throw new IllegalStateException(
                     "the watchers have received " + received.availablePermits() + " of " + count + " responses");
+        }
     }
 }

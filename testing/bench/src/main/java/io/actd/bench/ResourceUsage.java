@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The CPU time and memory of a server's members since this object was created, from Linux' {@code /proc}; see proc(5). */
+/**
+ * The CPU time and memory of a server's members since this object was created, from Linux' {@code /proc}; see proc(5).
+ */
 final class ResourceUsage {
     private static final Pattern COMPILER_THREAD = Pattern.compile("\\(C[12] Compiler");
     private static final double TICKS_PER_SECOND = 100;
@@ -98,8 +100,9 @@ final class ResourceUsage {
     private long largest(String file, String field) throws IOException {
         long largest = 0;
         for (var process : processes) {
-            for (var line : Files.readAllLines(process.resolve(file)))
+            for (var line : Files.readAllLines(process.resolve(file))) {
                 if (line.startsWith(field)) largest = Math.max(largest, Long.parseLong(line.replaceAll("\\D", "")));
+            }
         }
         return largest;
     }

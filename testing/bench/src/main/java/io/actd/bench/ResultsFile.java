@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code RESULTS.md}, whose generated sections lie between two HTML comments. Each row is written when it
- * has been measured, so an interrupted run keeps its results.
+ * {@code RESULTS.md}, whose generated sections lie between two HTML comments. Each row is written when it has been
+ * measured, so an interrupted run keeps its results.
  */
 final class ResultsFile {
     private final Path root;
@@ -40,7 +40,10 @@ final class ResultsFile {
         this.writes = writes;
     }
 
-    /** Merges one row into the table of a section. A row that this object was given before becomes the {@link Table#median} of its runs. */
+    /**
+     * Merges one row into the table of a section. A row that this object was given before becomes the
+     * {@link Table#median} of its runs.
+     */
     void add(String section, Table row) throws IOException {
         var all = runs.get(List.of(section, row.rows().getFirst().getFirst()));
         all.add(row);

@@ -132,7 +132,9 @@ final class ServerUnderTest implements AutoCloseable {
         return processes.get(member);
     }
 
-    /** The arguments with which {@code snapshot restore} creates the first member's directory, before {@link #start}. */
+    /**
+     * The arguments with which {@code snapshot restore} creates the first member's directory, before {@link #start}.
+     */
     List<String> restoreArguments() {
         var flags = memberFlags(clientPorts.getFirst());
         flags.keySet().retainAll(List.of("name", "data-dir", "initial-cluster", "initial-advertise-peer-urls"));
@@ -240,9 +242,10 @@ final class ServerUnderTest implements AutoCloseable {
     /** Throws if a member has exited. */
     void checkAlive() {
         for (var process : processes) {
-            if (!process.isAlive())
+            if (!process.isAlive()) {
                 throw new IllegalStateException(
                         name + " exited with " + process.awaitExit() + ", see " + process.logFile());
+            }
         }
     }
 
@@ -254,7 +257,9 @@ final class ServerUnderTest implements AutoCloseable {
                         .inheritIO()
                         .start()
                         .waitFor()
-                != 0) throw new IOException("cannot evict " + dataDir + " from the page cache");
+                != 0) {
+            throw new IOException("cannot evict " + dataDir + " from the page cache");
+        }
     }
 
     /** The length of all members' files. */

@@ -37,7 +37,10 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
                                 rounds + (rounds == 1 ? " start" : " starts") + ", idle for " + seconds + " s")));
     }
 
-    /** The CPU time of three members without requests. Both clusters run at once, and are measured in their second period of {@code seconds}. */
+    /**
+     * The CPU time of three members without requests. Both clusters run at once, and are measured in their second
+     * period of {@code seconds}.
+     */
     Table idleCluster(int seconds) throws IOException, InterruptedException {
         try (var ours = actd.start(3);
                 var theirs = etcd.start(3)) {

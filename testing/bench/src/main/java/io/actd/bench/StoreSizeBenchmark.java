@@ -28,7 +28,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
-/** Fills one member, and measures the memory, the disk space and the operations that depend on the size of its store. */
+/**
+ * Fills one member, and measures the memory, the disk space and the operations that depend on the size of its store.
+ */
 final class StoreSizeBenchmark {
     private static final double MIB = 1 << 20;
     private static final int KEYS_WITHOUT_VALUES = 100_000;

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The figures of {@link StoreSizeBenchmark}. They accumulate in a CSV file, so that each size and server can be measured
- * by itself. The tables and the chart are generated from that file after each figure.
+ * The figures of {@link StoreSizeBenchmark}. They accumulate in a CSV file, so that each size and server can be
+ * measured by itself. The tables and the chart are generated from that file after each figure.
  */
 final class StoreSizeResults {
     /** A row of the tables. */
@@ -108,8 +108,9 @@ final class StoreSizeResults {
         values.forEach((k, v) -> lines.add(String.join(",", k.server, k.size.toString(), k.figure, number(v))));
         Collections.sort(lines);
         Files.write(csv, lines);
-        if (!sizes("baseline").isEmpty())
+        if (!sizes("baseline").isEmpty()) {
             new ResultsFile(root, true).replace("store-sizes-baseline", "\n" + tables("baseline") + "\n");
+        }
         if (sizes("actd", "etcd").isEmpty()) return;
         var charts = Files.createDirectories(root.resolve("docs/benchmarks"));
         Files.writeString(charts.resolve("store-sizes.svg"), chart());
@@ -151,7 +152,9 @@ final class StoreSizeResults {
         return number(ours) + " / " + number(theirs) + (theirs == 0 ? "" : " = **" + round(ours / theirs, 2) + "**");
     }
 
-    /** Stores with different lengths of values do not lie on one line, so this draws those with the most common length. */
+    /**
+     * Stores with different lengths of values do not lie on one line, so this draws those with the most common length.
+     */
     private String chart() {
         var sizes = sizes("actd", "etcd");
         var counts = sizes.stream().collect(groupingBy(StoreSize::valueBytes, TreeMap::new, counting()));

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The table and the chart in the README. They repeat selected cells of the other pages, in all of which less is better. */
+/**
+ * The table and the chart in the README. They repeat selected cells of the other pages, in all of which less is better.
+ */
 final class Summary {
     private static final String RESULTS = "testing/bench/RESULTS.md";
     private static final String SIZING = "docs/operations/sizing.md";

@@ -28,8 +28,8 @@ record Table(List<String> header, List<List<String>> rows) {
     }
 
     /**
-     * Combines several runs of one row. Of each cell with a ratio, it takes the run with the median ratio, and of each number the median.
-     * It lists the failures of all runs. Any other cell is that of the last run.
+     * Combines several runs of one row. Of each cell with a ratio, it takes the run with the median ratio, and of each
+     * number the median. It lists the failures of all runs. Any other cell is that of the last run.
      */
     static Table median(List<Table> runs) {
         var last = runs.getLast();
@@ -37,11 +37,15 @@ record Table(List<String> header, List<List<String>> rows) {
         var row = new ArrayList<String>();
         for (var title : last.header) {
             var cells = runs.stream().map(run -> run.column(title).getFirst()).toList();
-            if (title.equals("measured")) row.add(cells.getLast() + ", median of " + runs.size() + " runs");
-            else if (title.equals("failed")) row.add(String.join(", ", cells));
-            else if (cells.stream().allMatch(cell -> cell.contains(" = ") || Doubles.tryParse(cell) != null))
+            if (title.equals("measured")) {
+                row.add(cells.getLast() + ", median of " + runs.size() + " runs");
+            } else if (title.equals("failed")) {
+                row.add(String.join(", ", cells));
+            } else if (cells.stream().allMatch(cell -> cell.contains(" = ") || Doubles.tryParse(cell) != null)) {
                 row.add(median(cells, Comparison::ratio));
-            else row.add(cells.getLast());
+            } else {
+                row.add(cells.getLast());
+            }
         }
         return of(last.header, row);
     }

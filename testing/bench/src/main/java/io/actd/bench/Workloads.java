@@ -118,8 +118,9 @@ final class Workloads {
         int port = target.leaderPort();
         for (int first = 0; first < RANGE_KEYS; first += KEYS_PER_TXN) {
             var txn = TxnRequest.newBuilder();
-            for (int n = first; n < first + KEYS_PER_TXN; n++)
+            for (int n = first; n < first + KEYS_PER_TXN; n++) {
                 txn.addSuccessBuilder().setRequestPut(put("r", n));
+            }
             ServerUnderTest.call(port, KVGrpc.getTxnMethod(), txn.build());
         }
     }

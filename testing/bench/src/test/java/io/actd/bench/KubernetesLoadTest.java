@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The load of the large run reports what it must, and nothing else. It runs against etcd, which starts faster than a JVM. */
+/**
+ * The load of the large run reports what it must, and nothing else. It runs against etcd, which starts faster than a
+ * JVM.
+ */
 @Tag("slow")
 class KubernetesLoadTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -23,8 +23,8 @@ class ResultsTest {
     void generatorOutput_becomesFiguresAndRatios() {
         var text = row("update", ours).markdown();
         assertTrue(
-                text.contains(
-                        "| update | 6.0 / 2.0 = **3.00** | 1000 / 4000 = **0.25** | 3.0 / 6.0 = **0.50** | 150 / 300 = **0.50** | 0 / 7 | 4.0 |"),
+                text.contains("| update | 6.0 / 2.0 = **3.00** | 1000 / 4000 = **0.25** | 3.0 / 6.0 ="
+                        + " **0.50** | 150 / 300 = **0.50** | 0 / 7 | 4.0 |"),
                 text);
     }
 
@@ -110,8 +110,9 @@ class ResultsTest {
                         .table("summary")
                         .rows()
                         .size());
-        for (var file : List.of("README.md", "docs/benchmarks/summary.svg"))
+        for (var file : List.of("README.md", "docs/benchmarks/summary.svg")) {
             assertEquals(Files.readString(checkout.resolve(file)), Files.readString(root.resolve(file)), file);
+        }
     }
 
     private Table row(String workload, Sample sample) {

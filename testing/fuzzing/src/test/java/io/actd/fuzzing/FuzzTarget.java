@@ -21,7 +21,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A parser of foreign bytes with its checks. A subclass is in the package of that parser, and is named {@code *FuzzTest}. */
+/**
+ * A parser of foreign bytes with its checks. A subclass is in the package of that parser, and is named
+ * {@code *FuzzTest}.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class FuzzTarget {
     /** Includes garbage and the checks. Inputs have a few kilobytes, so this finds lengths that are trusted. */
@@ -34,7 +37,10 @@ public abstract class FuzzTarget {
     /** Returns valid inputs. */
     protected abstract List<byte[]> seeds() throws Exception;
 
-    /** Returns true for a right result and false for a documented error, and throws otherwise. Must not modify the input. */
+    /**
+     * Returns true for a right result and false for a documented error, and throws otherwise. Must not modify the
+     * input.
+     */
     protected abstract boolean accepts(byte[] input) throws Exception;
 
     /** When Jazzer fuzzes, the timeout applies to each input. */
@@ -82,8 +88,9 @@ public abstract class FuzzTarget {
         for (int i = 0; i < count; i++) {
             var seed = seeds.get(random.nextInt(seeds.size()));
             var input = Arrays.copyOf(seed, i % 8 == 0 ? 1 + random.nextInt(seed.length + 2) : seed.length);
-            for (int left = random.nextInt(3); left >= 0; left--)
+            for (int left = random.nextInt(3); left >= 0; left--) {
                 input[random.nextInt(input.length)] = (byte) (random.nextInt(4) == 0 ? 0 : random.nextInt());
+            }
             assertDoesNotThrow(
                     () -> anyInput_givesAnErrorOrARightResult(input),
                     () -> "input in Base64: " + Base64.getEncoder().encodeToString(input));

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Builds protobuf messages in which each byte of an input chooses one value: one that {@link SampleState} knows, or an extreme one. */
+/**
+ * Builds protobuf messages in which each byte of an input chooses one value: one that {@link SampleState} knows, or an
+ * extreme one.
+ */
 public final class MessageGenerator {
     private static final int MAX_DEPTH = 6;
     private static final List<Long> NUMBERS = List.of(
@@ -68,8 +71,9 @@ public final class MessageGenerator {
         for (var field : type.getFields()) {
             if (field.getContainingOneof() != null && !chosen.contains(field)) continue;
             if (field.isRepeated()) {
-                for (int left = choose(List.of(1, 0, 2, 3)); left > 0; left--)
+                for (int left = choose(List.of(1, 0, 2, 3)); left > 0; left--) {
                     message.addRepeatedField(field, value(message, field, depth));
+                }
             } else if (!field.hasPresence() || choose(List.of(true, true, true, false))) {
                 message.setField(field, value(message, field, depth));
             }

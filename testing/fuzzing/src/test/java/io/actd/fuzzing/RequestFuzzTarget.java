@@ -40,8 +40,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Decodes, validates and authorizes requests, and runs the commands and queries among them on a new {@link SampleState}. An input is a
- * few requests, each with a byte for the method, a byte of flags, the message and {@link #END}.
+ * Decodes, validates and authorizes requests, and runs the commands and queries among them on a new
+ * {@link SampleState}. An input is a few requests, each with a byte for the method, a byte of flags, the message and
+ * {@link #END}.
  */
 public abstract class RequestFuzzTarget extends FuzzTarget {
     protected static final RequestLimits LIMITS = new RequestLimits(1 << 16, 128, 0);
@@ -132,12 +133,15 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
                 new AuthChecks(state.view().auth(), () -> user, state.view().leases(), AuthChecks.Mode.FULL);
         try {
             operation.validate(LIMITS);
-            if (state.view().auth().enabled())
+            if (state.view().auth().enabled()) {
                 operation.authorize(caller, state.view().current());
+            }
             operation.cost(state.view().current());
             if (operation instanceof DelegatingOperation variant
                     && !(operation instanceof Query)
-                    && policy.idempotence() != Operation.Idempotence.READ_ONLY) operation = variant.delegate();
+                    && policy.idempotence() != Operation.Idempotence.READ_ONLY) {
+                operation = variant.delegate();
+            }
             if (operation instanceof Query query) {
                 var result = query.read(state.view().current(), caller);
                 return Outcome.success(
@@ -162,8 +166,9 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
         state.view().proposals().prepare(entry, command, withId ? RequestId.parse(SampleState.MILLIS + "-a") : null);
         var before = contents(state);
         var result = SampleState.apply(state, Payload.of(entry.build().toByteArray()));
-        if (result.outcome() instanceof Outcome.Failure)
+        if (result.outcome() instanceof Outcome.Failure) {
             assertEquals(before, contents(state), "after a rejected command");
+        }
         return result.deferred() == null
                 ? result.outcome()
                 : Outcome.success(result.deferred().readAll());

@@ -26,7 +26,10 @@ import io.actd.statemachine.cluster.ConfChanges;
 import java.util.List;
 import java.util.Random;
 
-/** A state machine in memory with members, history, a lease, a quota, and authentication with the users root and {@code a}. */
+/**
+ * A state machine in memory with members, history, a lease, a quota, and authentication with the users root and
+ * {@code a}.
+ */
 public final class SampleState {
     static final long MILLIS = 1_700_000_000_000L;
 

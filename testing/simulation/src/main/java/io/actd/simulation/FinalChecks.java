@@ -40,7 +40,8 @@ final class FinalChecks {
     }
 
     /**
-     * Returns whether all probe writes have succeeded, all keys with a TTL have expired, and all members have the same applied index and this revision.
+     * Returns whether all probe writes have succeeded, all keys with a TTL have expired, and all members have the same
+     * applied index and this revision.
      */
     boolean hasConverged(long collectedRevision) {
         if (!probers.stream().allMatch(Prober::succeeded)) return false;
@@ -72,9 +73,11 @@ final class FinalChecks {
             if (api == null) continue;
             var hostTables = List.<Object>of(
                     api.state().leases().all(), api.state().members().all());
-            if (tables == null) tables = hostTables;
-            else if (!hostTables.equals(tables))
+            if (tables == null) {
+                tables = hostTables;
+            } else if (!hostTables.equals(tables)) {
                 violations.add("TABLES of " + host.name() + " differ: " + hostTables + " from " + tables);
+            }
             violations.addAll(orphanedLeaseKeys(host.name(), api.state()));
             var outcome = api.state().maintenance().hashKv(HashKVRequest.getDefaultInstance());
             if (!(outcome instanceof Outcome.Success ok)) {
@@ -82,27 +85,34 @@ final class FinalChecks {
                 continue;
             }
             var hash = (HashKVResponse) ok.response();
-            if (first == null) first = hash;
-            else if (hash.getHash() != first.getHash() && hash.getCompactRevision() == first.getCompactRevision())
+            if (first == null) {
+                first = hash;
+            } else if (hash.getHash() != first.getHash() && hash.getCompactRevision() == first.getCompactRevision()) {
                 violations.add("HASH of " + host.name() + " differs: " + hash + " from " + first);
+            }
         }
         return violations;
     }
 
-    /** Returns a violation for each transient budget that is in use, or was released twice, and for tasks that are still queued. */
+    /**
+     * Returns a violation for each transient budget that is in use, or was released twice, and for tasks that are still
+     * queued.
+     */
     List<String> unreleasedMemory() {
         var violations = new ArrayList<String>();
         for (var host : hosts) {
             var api = host.api();
             var server = host.server();
-            if (server != null && server.queuedTasks() > 0)
+            if (server != null && server.queuedTasks() > 0) {
                 violations.add("QUEUES_EMPTY " + host.name() + " has " + server.queuedTasks() + " queued tasks");
+            }
             for (var budget : TRANSIENT) {
                 long bytes = api == null ? 0 : api.memory().of(budget).usedBytes();
                 if (bytes != 0) violations.add("MEMORY_RELEASED " + host.name() + " holds " + bytes + " in " + budget);
             }
-            if (api != null && api.memory().of(LogMemory.PROPOSALS).usedBytes() != 0)
+            if (api != null && api.memory().of(LogMemory.PROPOSALS).usedBytes() != 0) {
                 violations.add("MEMORY_RELEASED " + host.name() + " holds memory for proposals");
+            }
         }
         return violations;
     }

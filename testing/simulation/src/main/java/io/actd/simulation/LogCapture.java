@@ -55,8 +55,9 @@ final class LogCapture extends AppenderBase<ILoggingEvent> {
         for (var t = throwable; t != null; t = t.getCause()) {
             text.append("; ").append(t.getClassName()).append(": ").append(t.getMessage());
             var frames = t.getStackTraceElementProxyArray();
-            for (int i = 0; i < Math.min(4, frames.length); i++)
+            for (int i = 0; i < Math.min(4, frames.length); i++) {
                 text.append(' ').append(frames[i].getSTEAsString());
+            }
         }
         return text.length() > 4000 ? ThrowableProxyUtil.asString(throwable).substring(0, 4000) : text.toString();
     }

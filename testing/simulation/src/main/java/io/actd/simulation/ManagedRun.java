@@ -58,7 +58,9 @@ final class ManagedRun {
         for (var host : hosts) {
             if (host.isInService()
                     ? host.openedApi() == null
-                    : checker.state().version() == 0 || checker.state().isVoter(host)) stability.recordDisturbance();
+                    : checker.state().version() == 0 || checker.state().isVoter(host)) {
+                stability.recordDisturbance();
+            }
         }
     }
 
@@ -82,7 +84,10 @@ final class ManagedRun {
         stability.recordDisturbance();
     }
 
-    /** Returns whether the cluster has reached its goal and has not changed since. Call periodically once all faults have healed. */
+    /**
+     * Returns whether the cluster has reached its goal and has not changed since. Call periodically once all faults
+     * have healed.
+     */
     boolean converge(long healedNanos) {
         faults.assistRepair();
         if (!MembershipGoal.missing(checker.state(), hosts).isEmpty()) changedNanos = queue.now();

@@ -98,12 +98,17 @@ public record Plan(
         return faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.STORE_DAMAGED);
     }
 
-    /** Only the leader knows what a rolled-back disk had acknowledged, so in such a plan even a slow leader must stay. */
+    /**
+     * Only the leader knows what a rolled-back disk had acknowledged, so in such a plan even a slow leader must stay.
+     */
     boolean avoidsSlowMembers() {
         return faults.stream().noneMatch(fault -> fault.kind() == Fault.Kind.DISK_ROLLBACK);
     }
 
-    /** Returns the plan of a seed with managed membership: three or five voters, two or three more hosts, and a random mix of faults. */
+    /**
+     * Returns the plan of a seed with managed membership: three or five voters, two or three more hosts, and a random
+     * mix of faults.
+     */
     public static Plan managed(long seed) {
         var random = new SplittableRandom(~seed);
         int voters = random.nextInt(4) == 0 ? 5 : 3;
@@ -127,7 +132,10 @@ public record Plan(
                 ManagedPlan.random(random, voters, hosts));
     }
 
-    /** Returns the plan of a seed, with manual membership and a random mix of faults. One seed in 32 rolls disks back to an earlier state. */
+    /**
+     * Returns the plan of a seed, with manual membership and a random mix of faults. One seed in 32 rolls disks back to
+     * an earlier state.
+     */
     public static Plan mixed(long seed, int members) {
         var plan = mixedWithoutRollback(seed, members);
         if (members < 3 || Math.floorMod(seed, 32) != 7) return plan;
@@ -172,8 +180,9 @@ public record Plan(
         // Drawn last, so that existing seeds keep their other faults.
         faults.addAll(FaultGenerator.addresses(random, members + joining, load));
         // Random read errors could make the last intact store unusable.
-        if (faults.addAll(FaultGenerator.damagedStores(random, members + joining, load)))
+        if (faults.addAll(FaultGenerator.damagedStores(random, members + joining, load))) {
             faults.removeIf(fault -> fault.kind() == Fault.Kind.DISK_ERRORS);
+        }
         faults.addAll(FaultGenerator.partialFailures(random, members + joining, load));
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;

@@ -147,8 +147,8 @@ public final class Simulation {
     }
 
     /**
-     * Runs a successful plan a second time, only to compute its hash. An equal hash implies an equal history, so
-     * the responses are not checked again.
+     * Runs a successful plan a second time, only to compute its hash. An equal hash implies an equal history, so the
+     * responses are not checked again.
      */
     public static Report replay(Plan plan) {
         return new Simulation(plan, false, null).run();
@@ -176,9 +176,10 @@ public final class Simulation {
         });
         var nemesis = new Nemesis(hosts, network, queue, stability, changes, corruptions, lostDisks, damagedStores);
         addMachines(network);
-        if (plan.managed() != null)
+        if (plan.managed() != null) {
             managed = new ManagedRun(
                     plan.managed(), hosts, nemesis, network, queue, random.split(), stability, this::reportViolation);
+        }
         nemesis.schedule(plan.faults());
         hosts.stream().filter(Host::shouldRun).forEach(Host::start);
         var load = new Clients();
@@ -191,23 +192,27 @@ public final class Simulation {
         long healedNanos = queue.now();
         load.stop();
         long slowNanos = Math.max(0, liveness.slowUntilNanos() - healedNanos);
-        if (managed != null) awaitMembership(managed, healedNanos + slowNanos);
-        else if (!runUntil(this::isRepaired, REPAIR_TIMEOUT.plusNanos(slowNanos)))
+        if (managed != null) {
+            awaitMembership(managed, healedNanos + slowNanos);
+        } else if (!runUntil(this::isRepaired, REPAIR_TIMEOUT.plusNanos(slowNanos))) {
             reportViolation("LIVENESS a membership change or repair did not complete within " + REPAIR_TIMEOUT);
+        }
         var finalChecks = new FinalChecks(load.context);
         finalChecks.start();
         runUntil(() -> load.isDone(finalChecks), CONVERGENCE_TIMEOUT);
         long quietNanos = queue.now() - healedNanos;
-        if (violations.isEmpty())
+        if (violations.isEmpty()) {
             violations.addAll(finalChecks.verify(load.watches.log().seenRevision()));
+        }
         if (violations.isEmpty()) violations.addAll(load.watches.livenessViolations());
         var log = load.watches.log().events();
         load.watches.stop();
         var history = ExpiringPuts.resolve(
                 new History(recorder.operations(), log, recorder.watches(), recorder.expirableLeases()));
         // A defragmentation is one task, so all its syncs are slow if the first one is.
-        if (!runUntil(() -> finalChecks.unreleasedMemory().isEmpty(), CONVERGENCE_TIMEOUT.plusNanos(slowNanos)))
+        if (!runUntil(() -> finalChecks.unreleasedMemory().isEmpty(), CONVERGENCE_TIMEOUT.plusNanos(slowNanos))) {
             violations.addAll(finalChecks.unreleasedMemory());
+        }
         if (checksEnabled && violations.isEmpty()) check(history);
         return new Report(
                 trace.hash(),
@@ -260,8 +265,9 @@ public final class Simulation {
 
     private void awaitMembership(ManagedRun run, long healedNanos) {
         if (!runUntil(
-                () -> run.converge(healedNanos), ManagedRun.CONVERGENCE_TIMEOUT.plusNanos(healedNanos - queue.now())))
+                () -> run.converge(healedNanos), ManagedRun.CONVERGENCE_TIMEOUT.plusNanos(healedNanos - queue.now()))) {
             reportViolation(run.violation());
+        }
     }
 
     private boolean isRepaired() {
@@ -312,17 +318,20 @@ public final class Simulation {
     }
 
     private void check(History history) {
-        for (var violation : RevisionOrderChecker.check(history))
+        for (var violation : RevisionOrderChecker.check(history)) {
             reportViolation(violation.rule() + " " + violation.evidence());
-        for (var violation : QuotaChecker.check(history.log(), recorder.usages()))
+        }
+        for (var violation : QuotaChecker.check(history.log(), recorder.usages())) {
             reportViolation(violation.rule() + " " + violation.evidence());
+        }
         var windows = WindowedLinearizabilityChecker.check(history, MIN_WINDOW_OPERATIONS);
         searchedWindows = windows.windows();
         windows.failures().forEach(failure -> reportViolation("WINDOW " + failure));
         var leases = new ArrayList<>(recorder.leases());
         leases.addAll(ExpiringPuts.leases(history.operations(), history.log()));
-        for (var violation : LeaseChecker.check(history, leases, 1 + FaultGenerator.maxClockDrift(plan.faults())))
+        for (var violation : LeaseChecker.check(history, leases, 1 + FaultGenerator.maxClockDrift(plan.faults()))) {
             reportViolation(violation.rule() + " " + violation.evidence());
+        }
     }
 
     // ---- hosts
@@ -408,9 +417,10 @@ public final class Simulation {
         var process = host.process();
         if (!fatal || !path.toString().endsWith(".wal") || process == null) return;
         environment.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
-            if (process.isAlive() && !process.isPaused())
+            if (process.isAlive() && !process.isPaused()) {
                 reportViolation("EXITS_ON_WAL_ERROR " + host.name() + " keeps running after a failed " + operation
                         + " of " + path);
+            }
         });
     }
 
@@ -431,11 +441,13 @@ public final class Simulation {
             return;
         }
         var causes = new StringBuilder();
-        for (var next = reason; next != null; next = next.getCause())
+        for (var next = reason; next != null; next = next.getCause()) {
             causes.append(next).append("; ");
+        }
         var description = causes + lastError;
-        if (cause == Host.ExitCause.EXITED && !host.mayHaveFailedOnDisk(description) && !host.isAllowedToExit())
+        if (cause == Host.ExitCause.EXITED && !host.mayHaveFailedOnDisk(description) && !host.isAllowedToExit()) {
             reportViolation("STAYS_UP " + host.name() + " exited unexpectedly: " + description);
+        }
         environment.after(random.nextLong(maxRestartDelayNanos), "restart", () -> {
             if (!host.isRunning() && host.shouldRun() && !corruptions.isRepairing(host)) host.start();
         });
@@ -445,8 +457,9 @@ public final class Simulation {
     private void onStartRejected(Host host, @Nullable Throwable reason) {
         var message = String.valueOf(reason);
         trace.event(queue.now(), host.name(), "fails to start: " + message);
-        if (!message.contains(host.config().dataDir().resolve("member").toString()))
+        if (!message.contains(host.config().dataDir().resolve("member").toString())) {
             reportViolation("NAMES_CORRUPT_DIRECTORY " + host.name() + " does not report what is corrupt: " + message);
+        }
         corruptions.onStartRejected(host);
     }
 
@@ -467,8 +480,9 @@ public final class Simulation {
                 clients.add(new KvClient(context, liveness, mix, pacing, this::mayRetry));
             }
             LongSupplier stableSince = () -> Math.max(stability.stableSinceNanos(), liveness.slowUntilNanos());
-            for (int i = 0; i < settings.leaseClients(); i++)
+            for (int i = 0; i < settings.leaseClients(); i++) {
                 clients.add(new LeaseClient(context, FaultGenerator.maxClockDrift(plan.faults()), stableSince));
+            }
             permissionClient = settings.permissionClient() ? new PermissionClient(context) : null;
             if (permissionClient != null) clients.add(permissionClient);
             watches = new WatchWorkload(settings.watchStreams(), context);

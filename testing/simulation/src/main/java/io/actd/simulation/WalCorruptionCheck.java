@@ -76,9 +76,7 @@ public final class WalCorruptionCheck {
         var random = new SplittableRandom(seed);
         var disk = new SimulatedDisk();
         try (var wal = Wal.create(environment(disk), DIRECTORY, new WalMetadata(SELF, SELF), options)) {
-            for (int last = recordEnd(disk); last < bytes; last = recordEnd(disk)) {
-                wal.append(batch(random));
-            }
+            for (int last = recordEnd(disk); last < bytes; last = recordEnd(disk)) wal.append(batch(random));
         }
         segmentBytes = content(disk);
         end = countByEnd.lastKey();

@@ -116,9 +116,10 @@ class LeaseFailoverTest {
     private void start(int voters) {
         cluster = new OperatedCluster(SEED, false, voters, voters, Duration.ZERO, Duration.ofSeconds(1), true, "");
         cluster.start();
-        for (long id : List.of(RENEWED, ABANDONED))
+        for (long id : List.of(RENEWED, ABANDONED)) {
             cluster.call(
                     LeaseGrantRequest.newBuilder().setID(id).setTTL(TTL_SECONDS).build());
+        }
     }
 
     private void changeLeader(Change change) {

@@ -37,8 +37,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated cluster without load, whose processes a test starts and stops as an operator would. By default, the first three hosts are the
- * initial members. It checks all the time that a URL that leads nowhere is never recorded.
+ * A simulated cluster without load, whose processes a test starts and stops as an operator would. By default, the first
+ * three hosts are the initial members. It checks all the time that a URL that leads nowhere is never recorded.
  */
 final class OperatedCluster implements AutoCloseable {
     private static final ByteString KEY = ByteString.copyFromUtf8("written first");
@@ -144,10 +144,11 @@ final class OperatedCluster implements AutoCloseable {
             @Override
             public void onProcessExit(Host host, ExitCause cause, @Nullable Throwable reason) {
                 if (reason != null) failure = host.name() + " has failed: " + reason;
-                if (cause == ExitCause.STOPPED && host.wasSuperseded())
+                if (cause == ExitCause.STOPPED && host.wasSuperseded()) {
                     supervisor.after(POLL_NANOS, "restart", () -> {
                         if (!host.isRunning()) host.start();
                     });
+                }
             }
         };
     }
@@ -271,10 +272,11 @@ final class OperatedCluster implements AutoCloseable {
             long until = queue.now() + POLL_NANOS;
             while (queue.step(until)) {}
             assertNull(failure, description);
-            for (var host : hosts)
+            for (var host : hosts) {
                 assertFalse(
                         recordedUrls(host).containsValue(List.of(Addresses.UNRESOLVABLE)),
                         () -> "a wrong URL was recorded; " + this);
+            }
         }
         return condition.getAsBoolean();
     }

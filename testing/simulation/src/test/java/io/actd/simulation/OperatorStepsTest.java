@@ -46,8 +46,9 @@ class OperatorStepsTest {
     }
 
     /**
-     * The rule: if a majority of the voters run with their data, and can reach each other by any configured or discovered address, they
-     * elect a leader. In each round, some hosts restart at other addresses, with wrong advertised URLs and with outdated flags.
+     * The rule: if a majority of the voters run with their data, and can reach each other by any configured or
+     * discovered address, they elect a leader. In each round, some hosts restart at other addresses, with wrong
+     * advertised URLs and with outdated flags.
      */
     @ParameterizedTest
     @MethodSource("seeds")
@@ -65,10 +66,11 @@ class OperatorStepsTest {
                 cluster.await("MAJORITY_ELECTS_LEADER", ELECTION_SECONDS, cluster::hasLeader);
                 cluster.runUntil(cluster.random.nextDouble(4), () -> false);
             }
-            for (var host : cluster.hosts)
+            for (var host : cluster.hosts) {
                 restart(
                         host,
                         host.addresses().movedTo(host.addresses().listen()).discovering(null));
+            }
             cluster.awaitAllReady();
             assertTrue(cluster.hosts.stream().allMatch(OperatedCluster::hasKey));
             if (seed % 2 == 1) awaitUrlsRecorded(cluster);
@@ -152,10 +154,11 @@ class OperatorStepsTest {
         for (var mode : List.of("manual", "managed", "paused")) {
             try (var cluster = new OperatedCluster(seed, !mode.equals("manual"), 3)) {
                 cluster.start();
-                if (mode.equals("paused"))
+                if (mode.equals("paused")) {
                     cluster.call(MembershipSetRequest.newBuilder()
                             .setSettings(MembershipSettings.newBuilder().setPaused(true))
                             .build());
+                }
                 for (var host : cluster.hosts) {
                     host.loseDisk(ExitCause.KILLED);
                     host.start();
@@ -167,7 +170,10 @@ class OperatorStepsTest {
         }
     }
 
-    /** Discovery names only the initial members. The survivor has moved, and in odd seeds it starts after they have bootstrapped. */
+    /**
+     * Discovery names only the initial members. The survivor has moved, and in odd seeds it starts after they have
+     * bootstrapped.
+     */
     @ParameterizedTest
     @MethodSource("seeds")
     void recoveryOnAReplicaThatIsNotDiscovered_theEmptyMembersJoinIt(int seed) {
@@ -230,16 +236,19 @@ class OperatorStepsTest {
                     .findFirst()
                     .orElseThrow();
             if (slow) survivor.disk().slowBy(Duration.ofMillis(900).toNanos());
-            for (var key : List.of("a", "b", "c"))
+            for (var key : List.of("a", "b", "c")) {
                 cluster.callOn(
                         survivor,
                         PutRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8(key))
                                 .build());
+            }
             if (slow) survivor.stopGracefully();
             else survivor.stop(ExitCause.KILLED);
             cluster.await("the survivor has stopped", 30, () -> !survivor.isRunning());
-            for (var host : cluster.hosts) if (host != survivor) host.loseDisk(ExitCause.KILLED);
+            for (var host : cluster.hosts) {
+                if (host != survivor) host.loseDisk(ExitCause.KILLED);
+            }
 
             survivor.startAsNewCluster();
             cluster.await("the survivor is ready", 60, survivor::isReady);
@@ -253,7 +262,9 @@ class OperatorStepsTest {
         cluster.await("the survivor has the key", 5, () -> OperatedCluster.hasKey(survivor));
         survivor.stopGracefully();
         cluster.await("the survivor has stopped", 30, () -> !survivor.isRunning());
-        for (var host : cluster.hosts) if (host != survivor) host.loseDisk(ExitCause.KILLED);
+        for (var host : cluster.hosts) {
+            if (host != survivor) host.loseDisk(ExitCause.KILLED);
+        }
     }
 
     /** The round trip takes 600 ms with the default election timeout, and twice as long with a longer one. */

@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks in virtual time how long the clients of healthy members wait, and how often the leader changes, if members die or are slow
- * (ADR 26). The election timeout is one second. Each election takes one term, unless the vote is split.
+ * Checks in virtual time how long the clients of healthy members wait, and how often the leader changes, if members die
+ * or are slow (ADR 26). The election timeout is one second. Each election takes one term, unless the vote is split.
  */
 @Tag("slow")
 class PartialFailuresTest {
@@ -80,8 +80,9 @@ class PartialFailuresTest {
         var leader = cluster.leader();
         var clients = clientsOf(cluster.followers());
         leader.stop(cause);
-        if (cause == ExitCause.POWER_LOST)
+        if (cause == ExitCause.POWER_LOST) {
             assertFalse(cluster.runUntil(0.7, cluster::hasLeader), "silence gets the election timeout");
+        }
         clients.assertWaitAtMost(limitMillis, 3);
         assertEquals(0, clients.refusals);
         assertEquals(1, elections());
@@ -216,8 +217,9 @@ class PartialFailuresTest {
         start(3);
         var clients = clientsOf(cluster.hosts);
         for (var refused : cluster.followers()) {
-            for (var follower : cluster.followers())
+            for (var follower : cluster.followers()) {
                 cluster.network.reset(follower.memberId(), cluster.leader().memberId(), follower == refused);
+            }
             clients.assertWaitAtMost(250, 2);
         }
         assertEquals(0, elections());
@@ -316,8 +318,9 @@ class PartialFailuresTest {
         clientsOf(List.of(follower));
         var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("leased"));
         var get = RpcRequest.of(RangeRequest.newBuilder().setKey(put.getKey()).build());
-        if (implicit) cluster.callOnce(follower, RpcRequest.of(put.build()).with(new PutMetadata("2", null)));
-        else {
+        if (implicit) {
+            cluster.callOnce(follower, RpcRequest.of(put.build()).with(new PutMetadata("2", null)));
+        } else {
             cluster.call(LeaseGrantRequest.newBuilder().setID(7).setTTL(2).build());
             cluster.call(put.setLease(7).build());
         }

@@ -93,7 +93,9 @@ class SimulationTest {
                 CoverageEvent.QUOTA_EXCEEDED,
                 CoverageEvent.USAGE_READ,
                 CoverageEvent.LOCK_CONTENDED,
-                CoverageEvent.RANGE_STREAMED)) assertTrue(summary.times(event) > 0, event + " never occurred");
+                CoverageEvent.RANGE_STREAMED)) {
+            assertTrue(summary.times(event) > 0, event + " never occurred");
+        }
     }
 
     @Test

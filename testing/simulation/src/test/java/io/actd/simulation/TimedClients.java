@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Clients that each repeat one request on one host, one call at a time, and measure in virtual time how long they
- * wait. They take a refused call to the next host.
+ * Clients that each repeat one request on one host, one call at a time, and measure in virtual time how long they wait.
+ * They take a refused call to the next host.
  */
 final class TimedClients {
     private static final long MAX_PAUSE_NANOS = 200_000_000L;
@@ -52,8 +52,9 @@ final class TimedClients {
 
     private CompletableFuture<Message> send(Host host, RpcRequest request) {
         return OperatedCluster.send(host, request).exceptionallyCompose(failure -> {
-            if (!EtcdError.isRefusal(RpcException.of(failure).status().message()))
+            if (!EtcdError.isRefusal(RpcException.of(failure).status().message())) {
                 return CompletableFuture.failedFuture(failure);
+            }
             refusals++;
             return send(cluster.hosts.get((cluster.hosts.indexOf(host) + 1) % cluster.hosts.size()), request);
         });

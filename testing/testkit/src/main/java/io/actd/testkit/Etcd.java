@@ -14,7 +14,9 @@ public final class Etcd {
 
     private Etcd() {}
 
-    /** The absolute path of {@code etcd}, {@code etcdctl} or {@code etcdutl}. Skips the calling test if it is not built. */
+    /**
+     * The absolute path of {@code etcd}, {@code etcdctl} or {@code etcdutl}. Skips the calling test if it is not built.
+     */
     public static String binary(String name) {
         // Tests run in their module's directory, which is one or two levels below the root.
         var root = Path.of(Files.exists(Path.of("../bin/actd")) ? ".." : "../..");

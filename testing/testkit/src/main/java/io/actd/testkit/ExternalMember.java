@@ -77,9 +77,7 @@ public class ExternalMember implements AutoCloseable {
 
     /** Starts the stopped server again without waiting. */
     public void relaunch() {
-        if (process.isAlive()) {
-            throw new IllegalStateException("still running");
-        }
+        if (process.isAlive()) throw new IllegalStateException("still running");
         paused = false;
         log = LogLines.fromEndOf(logFile);
         process = launch();
@@ -113,9 +111,7 @@ public class ExternalMember implements AutoCloseable {
             int code = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
                     .start()
                     .waitFor();
-            if (code != 0) {
-                throw new IllegalStateException("kill -" + name + " failed: " + code);
-            }
+            if (code != 0) throw new IllegalStateException("kill -" + name + " failed: " + code);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -169,9 +165,7 @@ public class ExternalMember implements AutoCloseable {
     /** Waits until the server is ready (true) or has exited (false). */
     public boolean awaitReadyOrExit() {
         return Polling.await("server ready or exited, see " + logFile, READY_TIMEOUT, () -> {
-            if (log.find(ExternalMember::isReadyLine).isPresent()) {
-                return Optional.of(true);
-            }
+            if (log.find(ExternalMember::isReadyLine).isPresent()) return Optional.of(true);
             return process.isAlive() ? Optional.empty() : Optional.of(false);
         });
     }
@@ -198,9 +192,7 @@ public class ExternalMember implements AutoCloseable {
 
     @Override
     public void close() {
-        if (process.isAlive()) {
-            kill9();
-        }
+        if (process.isAlive()) kill9();
         RUNNING.remove(this);
     }
 }

@@ -39,9 +39,7 @@ public final class LogLines {
 
     /** All whole lines so far. */
     public synchronized List<String> all() {
-        if (!Files.exists(file)) {
-            return List.of();
-        }
+        if (!Files.exists(file)) return List.of();
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
             byte[] newBytes = new byte[(int) (in.length() - position)];
             in.seek(position);

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** The flags that every member in a test needs, for actd and etcd. Names are without dashes, as {@code Actd.start} takes them. */
+/**
+ * The flags that every member in a test needs, for actd and etcd. Names are without dashes, as {@code Actd.start} takes
+ * them.
+ */
 public final class MemberFlags {
     private MemberFlags() {}
 

@@ -15,10 +15,11 @@ public final class OldEtcd {
     public static Path unpack(String name, Path dataDir) throws IOException {
         try (var archive = FileSystems.newFileSystem(ARCHIVE);
                 var paths = Files.walk(archive.getPath(name))) {
-            for (var path : paths.toList())
+            for (var path : paths.toList()) {
                 Files.copy(
                         path,
                         dataDir.resolve(archive.getPath(name).relativize(path).toString()));
+            }
         }
         return dataDir;
     }

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Free ports on loopback for tests. Thread-safe.
  *
- * <p>Several JVMs run tests at once, and a port looks free to all of them until its server has started, and again while that server
- * restarts. So a JVM reserves a block of ports by listening on the first port of the block, and returns only ports of its own blocks.
+ * <p>Several JVMs run tests at once, and a port looks free to all of them until its server has started, and again while
+ * that server restarts. So a JVM reserves a block of ports by listening on the first port of the block, and returns
+ * only ports of its own blocks.
  */
 public final class Ports {
     private static final int LOWEST = 12_000;

@@ -16,7 +16,9 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 
-/** A DNS server on the loopback interface whose only records are the SRV records of one service on {@code localhost}. */
+/**
+ * A DNS server on the loopback interface whose only records are the SRV records of one service on {@code localhost}.
+ */
 public final class SrvServer implements AutoCloseable {
     private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     private final String service;
@@ -51,9 +53,10 @@ public final class SrvServer implements AutoCloseable {
         var message = new Message(request);
         var name = message.getQuestion().getName();
         message.getHeader().setFlag(Flags.QR);
-        for (int port : name.getLabelString(0).equals(service) ? ports : List.<Integer>of())
+        for (int port : name.getLabelString(0).equals(service) ? ports : List.<Integer>of()) {
             message.addRecord(
                     new SRVRecord(name, DClass.IN, 0, 0, 0, port, Name.fromString("localhost.")), Section.ANSWER);
+        }
         return message.toWire();
     }
 

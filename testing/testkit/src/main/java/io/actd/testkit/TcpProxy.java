@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** A TCP proxy on loopback. A test can hold back or slow down its traffic, and close its connections. */
 public final class TcpProxy implements Closeable {
     /**
-     * A direction of traffic that a test can block. A blocked link holds data back, as when a network drops every packet
-     * and TCP retransmits it. The data arrives when the link is opened again.
+     * A direction of traffic that a test can block. A blocked link holds data back, as when a network drops every
+     * packet and TCP retransmits it. The data arrives when the link is opened again.
      */
     public static final class Link {
         /** A thread that wakes up late may make up for this much time. */
@@ -52,7 +52,10 @@ public final class TcpProxy implements Closeable {
             return heldBack;
         }
 
-        /** Delays all data from now on, and limits the bandwidth that the link's connections share. A bandwidth of 0 is unlimited. */
+        /**
+         * Delays all data from now on, and limits the bandwidth that the link's connections share. A bandwidth of 0 is
+         * unlimited.
+         */
         public void shape(Duration delay, long bitsPerSecond) {
             this.delay = delay;
             this.bitsPerSecond = bitsPerSecond;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor system with Artery and Pekko Cluster (ADR 4). A system can join a cluster only once. It therefore belongs to an actor, which
- * fails when the system has terminated, and creates the next one when it is restarted. Thread-safe.
+ * The actor system with Artery and Pekko Cluster (ADR 4). A system can join a cluster only once. It therefore belongs
+ * to an actor, which fails when the system has terminated, and creates the next one when it is restarted. Thread-safe.
  */
 public final class PekkoCluster implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PekkoCluster.class);
@@ -74,7 +74,10 @@ public final class PekkoCluster implements AutoCloseable {
         if (!texts.isEmpty()) nextUrl = texts.get((texts.indexOf(nextUrl) + 1) % texts.size());
     }
 
-    /** Returns whether to start the system. Only a leader forms a Pekko cluster. Until there is one, the system would only take CPU time from the start of the member. */
+    /**
+     * Returns whether to start the system. Only a leader forms a Pekko cluster. Until there is one, the system would
+     * only take CPU time from the start of the member.
+     */
     boolean isNeeded(int members, boolean hasLeader) {
         return factory != null && (startsAlone || (members > 1 && hasLeader));
     }

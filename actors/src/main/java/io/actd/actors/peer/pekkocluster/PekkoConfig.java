@@ -28,8 +28,9 @@ public final class PekkoConfig {
      * Returns the settings of an actor system with Artery and Pekko Cluster.
      *
      * @param bind a free port on loopback, to which the peer port relays Artery's connections
-     * @param urls peer URLs that lead to this process. The first that Pekko accepts becomes the address of the actor system; if it is
-     *     https, the system needs an {@code SSLEngineProviderSetup}. Without one, the member forms a Pekko cluster of its own
+     * @param urls peer URLs that lead to this process. The first that Pekko accepts becomes the address of the actor
+     *     system; if it is https, the system needs an {@code SSLEngineProviderSetup}. Without one, the member forms a
+     *     Pekko cluster of its own
      * @param onlyTls whether the peer port requires TLS; then Artery's port does, too
      */
     public static Config of(InetSocketAddress bind, List<String> urls, boolean onlyTls) {
@@ -49,7 +50,10 @@ public final class PekkoConfig {
         return ConfigFactory.parseMap(addresses, "peer URLs").withFallback(defaults());
     }
 
-    /** Returns the settings that precede those of {@link #of} if the secret is required: Artery can prove it only in a TLS handshake. */
+    /**
+     * Returns the settings that precede those of {@link #of} if the secret is required: Artery can prove it only in a
+     * TLS handshake.
+     */
     public static Config withSecret() {
         return ConfigFactory.parseMap(Map.of(ARTERY + "transport", "tls-tcp"));
     }
@@ -69,8 +73,8 @@ public final class PekkoConfig {
     }
 
     /**
-     * Returns whether one {@code app-version} of {@link #attributes} is a later release than another. Pekko's own order puts a
-     * release before its release candidates, and {@code rc-10} before {@code rc-9}.
+     * Returns whether one {@code app-version} of {@link #attributes} is a later release than another. Pekko's own order
+     * puts a release before its release candidates, and {@code rc-10} before {@code rc-9}.
      */
     static boolean isLater(Version one, Version other) {
         return ModuleDescriptor.Version.parse(one.version()).compareTo(ModuleDescriptor.Version.parse(other.version()))
@@ -93,7 +97,9 @@ public final class PekkoConfig {
                 PeerNetwork.class, "peer.conf", ConfigParseOptions.defaults().setAllowMissing(false));
     }
 
-    /** Returns the URL of an actor system with the settings of {@link #of}; empty if the other members cannot reach it. */
+    /**
+     * Returns the URL of an actor system with the settings of {@link #of}; empty if the other members cannot reach it.
+     */
     public static String arteryUrl(List<String> urls, boolean onlyTls) {
         return canonical(urls, onlyTls).map(PeerUrl::toString).orElse("");
     }

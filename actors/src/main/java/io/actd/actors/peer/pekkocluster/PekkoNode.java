@@ -22,7 +22,10 @@ import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.apache.pekko.cluster.typed.Subscribe;
 
-/** One actor system as a node of a Pekko cluster, with the view that its events give. Confined to the {@link ReachabilityMonitor}. */
+/**
+ * One actor system as a node of a Pekko cluster, with the view that its events give. Confined to the
+ * {@link ReachabilityMonitor}.
+ */
 final class PekkoNode {
     final ActorSystem<?> system;
     private final Cluster cluster;
@@ -38,8 +41,9 @@ final class PekkoNode {
         this.cluster = Cluster.get(system);
         this.self = cluster.selfMember().uniqueAddress();
         var subscriber = Behaviors.<ClusterDomainEvent>receiveMessage(event -> {
-            if (event instanceof ClusterEvent.MemberEvent || event instanceof ClusterEvent.ReachabilityEvent)
+            if (event instanceof ClusterEvent.MemberEvent || event instanceof ClusterEvent.ReachabilityEvent) {
                 events.accept(event);
+            }
             return Behaviors.same();
         });
         cluster.subscriptions()
@@ -86,7 +90,10 @@ final class PekkoNode {
         return down;
     }
 
-    /** Joins the cluster of one of these nodes, unless it has joined. If it finds none and is the first of them, it forms one. */
+    /**
+     * Joins the cluster of one of these nodes, unless it has joined. If it finds none and is the first of them, it
+     * forms one.
+     */
     void join(List<Address> addresses) {
         if (hasJoined() || addresses.isEmpty() || addresses.equals(seeds)) return;
         seeds = addresses;

@@ -31,17 +31,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the {@link PekkoCluster} once the member has a peer and a leader, keeps it in the Pekko cluster of the Raft leader, and reports its
- * {@link Reachability} (ADR 4).
+ * Starts the {@link PekkoCluster} once the member has a peer and a leader, keeps it in the Pekko cluster of the Raft
+ * leader, and reports its {@link Reachability} (ADR 4).
  *
- * <p>Only the leader forms a Pekko cluster, and downs the nodes that stay unreachable. A member discards its actor system if that is
- * downed, or stays outside the leader's cluster. A quarantine makes a node unreachable, and so ends in the same way.
- * An actor system has only one address, so a member that is not reached tries its peer URLs in turn.
+ * <p>Only the leader forms a Pekko cluster, and downs the nodes that stay unreachable. A member discards its actor
+ * system if that is downed, or stays outside the leader's cluster. A quarantine makes a node unreachable, and so ends
+ * in the same way. An actor system has only one address, so a member that is not reached tries its peer URLs in turn.
  *
- * <p>Pekko's heartbeats are rare, to save CPU time. A peer whose connections for Raft are lost is therefore reported as unreachable at once.
+ * <p>Pekko's heartbeats are rare, to save CPU time. A peer whose connections for Raft are lost is therefore reported as
+ * unreachable at once.
  *
- * <p>Senders: the transport, Pekko Cluster and its timers.
- * On failure: restarted, with a new actor system.
+ * <p>Senders: the transport, Pekko Cluster and its timers. On failure: restarted, with a new actor system.
  */
 public final class ReachabilityMonitor extends AbstractTimerBehavior<ReachabilityMonitor.Command> {
     private static final Logger log = LoggerFactory.getLogger(ReachabilityMonitor.class);
@@ -161,7 +161,9 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
 
     private void onMembers(Collection<PeerAddress> applied) {
         var ids = applied.stream().map(PeerAddress::memberId).toList();
-        for (var member : known.members) if (!ids.contains(member.memberId())) metrics.peerRemoved(member.memberId());
+        for (var member : known.members) {
+            if (!ids.contains(member.memberId())) metrics.peerRemoved(member.memberId());
+        }
         known.members = applied;
         known.announced.keySet().retainAll(ids);
         known.disconnected.retainAll(ids);
@@ -248,13 +250,17 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
 
         // This time does not double, so that each URL of the leader eventually meets each URL of a follower.
         boolean alone = !peers.isEmpty() && addresses.keySet().stream().noneMatch(reachability::isReachable);
-        if (leader == selfId && inside && alone && urlsOf(selfId).size() > 1)
+        if (leader == selfId && inside && alone && urlsOf(selfId).size() > 1) {
             ensureTimer(new StayedAlone(), rejoinAfter.multipliedBy(2));
-        else timers.cancel(new StayedAlone());
+        } else {
+            timers.cancel(new StayedAlone());
+        }
 
         var before = suspects;
         suspects = leader == selfId ? current.unreachable() : Set.of();
-        for (var suspect : before) if (!suspects.contains(suspect)) timers.cancel(new StayedUnreachable(suspect));
+        for (var suspect : before) {
+            if (!suspects.contains(suspect)) timers.cancel(new StayedUnreachable(suspect));
+        }
         for (var suspect : suspects) ensureTimer(new StayedUnreachable(suspect), downAfter);
     }
 
@@ -263,11 +269,13 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
         for (var member : known.members) {
             long id = member.memberId();
             var possible = addressesOf(id, current.address());
-            if (id == selfId) addresses.put(id, current.address());
-            else if (!pekko.arteryUrl.isEmpty() && !possible.isEmpty())
+            if (id == selfId) {
+                addresses.put(id, current.address());
+            } else if (!pekko.arteryUrl.isEmpty() && !possible.isEmpty()) {
                 addresses.put(
                         id,
                         possible.stream().filter(current::contains).findFirst().orElse(possible.getFirst()));
+            }
         }
     }
 
@@ -300,7 +308,10 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
         return listed && !addresses.isEmpty() ? addresses.firstKey() : 0;
     }
 
-    /** The leader prefers an existing cluster. That may never admit it, though, because nobody in it downs unreachable nodes. */
+    /**
+     * The leader prefers an existing cluster. That may never admit it, though, because nobody in it downs unreachable
+     * nodes.
+     */
     private List<Address> seeds(long leader, Address self) {
         var others = addresses.values().stream()
                 .filter(address -> !address.equals(self))
@@ -308,11 +319,12 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
         if (leader == 0) return others.toList();
         // Artery warns of each attempt under a wrong address, so the leader's further URLs are tried only after a
         // failure.
-        if (leader != selfId)
+        if (leader != selfId) {
             return addressesOf(leader, self).stream()
                     .filter(address -> !address.equals(self))
                     .limit(failedJoins > 0 ? Long.MAX_VALUE : 1)
                     .toList();
+        }
         return failedJoins > 0
                 ? List.of(self)
                 : Stream.concat(Stream.of(self), others).toList();

@@ -12,10 +12,11 @@ import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.io.Tcp;
 
 /**
- * Closes Artery's connections if the actor system has not terminated two seconds after it began to. {@code peer.conf} loads it.
+ * Closes Artery's connections if the actor system has not terminated two seconds after it began to. {@code peer.conf}
+ * loads it.
  *
- * <p>Artery in Pekko 1.7.0 waits for its outbound streams without a timeout (apache/pekko#3247). A stream may in turn wait for the
- * peer to close the connection, which a frozen or unreachable peer never does.
+ * <p>Artery in Pekko 1.7.0 waits for its outbound streams without a timeout (apache/pekko#3247). A stream may in turn
+ * wait for the peer to close the connection, which a frozen or unreachable peer never does.
  */
 public final class ShutdownDeadline extends AbstractExtensionId<ShutdownDeadline> implements Extension {
     /** Well above Artery's {@code shutdown-flush-timeout}. */

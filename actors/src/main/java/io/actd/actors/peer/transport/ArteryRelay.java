@@ -13,8 +13,8 @@ import java.nio.ByteOrder;
 import java.nio.channels.ClosedChannelException;
 
 /**
- * Forwards Pekko Cluster's connections from the peer port to Artery, which listens on loopback. Artery buffers a frame of any length on
- * any number of connections, so the relay limits both. Data flows in one direction only.
+ * Forwards Pekko Cluster's connections from the peer port to Artery, which listens on loopback. Artery buffers a frame
+ * of any length on any number of connections, so the relay limits both. Data flows in one direction only.
  */
 final class ArteryRelay {
     /** A magic number and a stream ID. Each frame then begins with its length in four bytes, little-endian. */

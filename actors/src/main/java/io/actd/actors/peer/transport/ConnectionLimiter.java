@@ -4,7 +4,10 @@ import io.netty.channel.Channel;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
-/** Limits a set of connections by closing the oldest, so that idle connections cannot lock a member out. Event loop only. */
+/**
+ * Limits a set of connections by closing the oldest, so that idle connections cannot lock a member out. Event loop
+ * only.
+ */
 final class ConnectionLimiter {
     private final int max;
     private final SequencedSet<Channel> channels = new LinkedHashSet<>();

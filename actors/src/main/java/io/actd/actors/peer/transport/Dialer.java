@@ -21,7 +21,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
-/** Opens connections to the {@link PeerPort}s of other processes. Resolves the host name again for each one. Thread-safe. */
+/**
+ * Opens connections to the {@link PeerPort}s of other processes. Resolves the host name again for each one.
+ * Thread-safe.
+ */
 record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
     private static final String FRAMES = "frames";
@@ -30,7 +33,8 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
      * Connects and performs the handshake. The connection is closed if the result fails or is cancelled.
      *
      * @param onConnected runs when the socket is open, before TLS
-     * @param onResponse takes over the connection if the request was accepted; runs on the event loop, before the next frame is read
+     * @param onResponse takes over the connection if the request was accepted; runs on the event loop, before the next
+     *     frame is read
      */
     <T> CompletableFuture<T> dial(
             PeerUrl url,
@@ -60,7 +64,10 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
         return result;
     }
 
-    /** Logs a rejection that needs an operator. Scripts such as Bitnami's search the log of a trial start for etcd's texts, and for the field {@code error}. */
+    /**
+     * Logs a rejection that needs an operator. Scripts such as Bitnami's search the log of a trial start for etcd's
+     * texts, and for the field {@code error}.
+     */
     private void logRejection(PeerUrl url, HandshakeRejectedException error) {
         var subject = error.reason + " " + url;
         var text = "failed to connect to " + url + ": " + error.getMessage();

@@ -57,8 +57,9 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
         if (frame == null) return null;
         release();
         int size = frame.readableBytes() - Integer.BYTES;
-        if (size >= 0 && frame.getInt(size) == FrameEncoder.checksum(frame.slice(0, size)))
+        if (size >= 0 && frame.getInt(size) == FrameEncoder.checksum(frame.slice(0, size))) {
             return frame.writerIndex(size);
+        }
         frame.release();
         in.skipBytes(in.readableBytes());
         throw new CorruptedFrameException("wrong checksum");

@@ -5,7 +5,10 @@ import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.netty.handler.codec.DecoderException;
 import java.util.List;
 
-/** One side of a connection has rejected the handshake. The protocol has only a text for that, which this class translates. */
+/**
+ * One side of a connection has rejected the handshake. The protocol has only a text for that, which this class
+ * translates.
+ */
 final class HandshakeRejectedException extends DecoderException {
     /** The reasons that members tell apart. Each text begins the error, and is part of the protocol. */
     enum Reason {

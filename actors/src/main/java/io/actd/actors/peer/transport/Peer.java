@@ -33,16 +33,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the connections to one peer, and tells its two {@link PeerChannel}s which to use (ADR 15). Each uses the oldest connection of its
- * type, so that its messages stay in order. A Stream that has lost its connection uses that of the Pipeline. The Pipeline would
- * delay heartbeats, so it uses the Stream's connection only if it fails to dial one of its own.
+ * Keeps the connections to one peer, and tells its two {@link PeerChannel}s which to use (ADR 15). Each uses the oldest
+ * connection of its type, so that its messages stay in order. A Stream that has lost its connection uses that of the
+ * Pipeline. The Pipeline would delay heartbeats, so it uses the Stream's connection only if it fails to dial one of its
+ * own.
  *
- * <p>It dials round-robin: the peer's URLs from the membership, and the addresses at which the peer was found. It also uses the
- * connections that the peer dials. So two members can communicate as long as one of them can reach the other. All connections must
- * lead to the same process; the process at the URLs from the membership has precedence.
+ * <p>It dials round-robin: the peer's URLs from the membership, and the addresses at which the peer was found. It also
+ * uses the connections that the peer dials. So two members can communicate as long as one of them can reach the other.
+ * All connections must lead to the same process; the process at the URLs from the membership has precedence.
  *
- * <p>When the last connection closes, it dials again at once. If the address that worked until then turns it away, the peer is reported as down.
- * A timeout proves nothing. On failure: restarted, with new connections.
+ * <p>When the last connection closes, it dials again at once. If the address that worked until then turns it away, the
+ * peer is reported as down. A timeout proves nothing. On failure: restarted, with new connections.
  */
 final class Peer extends AbstractTimerBehavior<Peer.Command> {
     private static final Logger log = LoggerFactory.getLogger(Peer.class);
@@ -50,7 +51,10 @@ final class Peer extends AbstractTimerBehavior<Peer.Command> {
     private static final List<ChannelType> TYPES = List.of(ChannelType.STREAM, ChannelType.PIPELINE);
     private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
 
-    /** A proxy accepts a connection even if the process behind it is gone, but one closed connection may also be one more reset. */
+    /**
+     * A proxy accepts a connection even if the process behind it is gone, but one closed connection may also be one
+     * more reset.
+     */
     private static final int MAX_QUICK_DIALS = 3;
 
     private static final Duration QUICK_DIAL_DELAY = Duration.ofMillis(5);
@@ -68,7 +72,7 @@ final class Peer extends AbstractTimerBehavior<Peer.Command> {
     /** The peer has dialed this member. */
     record Accepted(PeerConnection connection) implements Command {}
 
-    /** Stops the actor, and closes the connections that it dialed.  */
+    /** Stops the actor, and closes the connections that it dialed. */
     record Stop(ActorRef<Done> replyTo) implements Command {}
 
     private record Dial(ChannelType type) implements Command {}
@@ -166,8 +170,9 @@ final class Peer extends AbstractTimerBehavior<Peer.Command> {
     private void onSetUrls(List<PeerUrl> changed) {
         urls.listed = changed;
         if (!dialTargets().contains(workingUrl)) workingUrl = null;
-        for (var attempt : attempts.values())
+        for (var attempt : attempts.values()) {
             if (!dialTargets().contains(attempt.url())) attempt.abort("its peer URLs have changed");
+        }
     }
 
     private List<PeerUrl> dialTargets() {
@@ -297,7 +302,9 @@ final class Peer extends AbstractTimerBehavior<Peer.Command> {
         route();
         peers.listener().onUnreachable(id);
         if (connection.type != ChannelType.STREAM
-                || !connections(ChannelType.STREAM).isEmpty()) return;
+                || !connections(ChannelType.STREAM).isEmpty()) {
+            return;
+        }
         log.atWarn()
                 .addKeyValue("remote-peer-id", Long.toHexString(id))
                 .addKeyValue("error", connection.error())

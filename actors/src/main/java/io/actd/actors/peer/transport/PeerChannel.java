@@ -21,11 +21,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Stream or the Pipeline to one peer: an actor that writes the messages in its bounded mailbox to the connection that the {@link Peer}
- * has chosen. Without a connection they wait until the next dial attempt fails.
+ * The Stream or the Pipeline to one peer: an actor that writes the messages in its bounded mailbox to the connection
+ * that the {@link Peer} has chosen. Without a connection they wait until the next dial attempt fails.
  *
- * <p>A full mailbox of Pekko drops a message silently. So {@link #send} admits only as many as fit, counts them until they are in the socket,
- * and reports the others as unsent. On failure: restarted, with the same connection and the same waiting messages.
+ * <p>A full mailbox of Pekko drops a message silently. So {@link #send} admits only as many as fit, counts them until
+ * they are in the socket, and reports the others as unsent. On failure: restarted, with the same connection and the
+ * same waiting messages.
  */
 final class PeerChannel {
     /** Messages up to this size are exempt from the byte limit, so that one large message does not displace them. */
@@ -86,8 +87,8 @@ final class PeerChannel {
     }
 
     /**
-     * Queues the message, or reports it as unsent. A peer that does not read may fill half of the memory budget for all peers. A message of
-     * any size is accepted if the channel is almost empty. Thread-safe.
+     * Queues the message, or reports it as unsent. A peer that does not read may fill half of the memory budget for all
+     * peers. A message of any size is accepted if the channel is almost empty. Thread-safe.
      */
     void send(PeerMessage message) {
         var send = new Send(message, MessageCodec.encode(message));
@@ -127,8 +128,9 @@ final class PeerChannel {
                 return Behaviors.stopped();
             }
         }
-        while (connection != null && connection.isOpen() && !waiting.isEmpty())
+        while (connection != null && connection.isOpen() && !waiting.isEmpty()) {
             write(connection, waiting.remove().envelope());
+        }
         return Behaviors.same();
     }
 

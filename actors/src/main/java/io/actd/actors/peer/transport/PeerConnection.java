@@ -72,11 +72,12 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Completes the handshake if it is still pending. Ordered before the caller's later writes. */
     void accept() {
-        if (isOpen())
+        if (isOpen()) {
             channel.eventLoop().execute(() -> {
                 if (response != null) channel.writeAndFlush(response);
                 response = null;
             });
+        }
     }
 
     ChannelFuture write(Envelope message) {

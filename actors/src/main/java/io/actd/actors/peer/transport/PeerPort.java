@@ -35,7 +35,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts the connections of other members, and reads their handshake requests. Artery's connections go to the {@link ArteryRelay}.
+ * Accepts the connections of other members, and reads their handshake requests. Artery's connections go to the
+ * {@link ArteryRelay}.
  *
  * <pre>
  *   Dialer                        PeerPort
@@ -45,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *     ◀──── Envelope, … ────────────▶     if the request opened a channel
  * </pre>
  *
- * <p>Until its handshake is complete, a connection is limited in time and bytes, and counts toward {@link #MAX_PENDING}.
+ * <p>Until its handshake is complete, a connection is limited in time and bytes, and counts toward
+ * {@link #MAX_PENDING}.
  */
 final class PeerPort {
     /** "actd" in ASCII. */
@@ -120,7 +122,10 @@ final class PeerPort {
         /** True while another thread works for this connection. */
         private boolean suspended;
 
-        /** Whether the TLS handshake proves the secret in place of a peer certificate. Only Artery may use such a connection. */
+        /**
+         * Whether the TLS handshake proves the secret in place of a peer certificate. Only Artery may use such a
+         * connection.
+         */
         private boolean secretInTls;
 
         ProtocolDetector(boolean secure) {
@@ -131,8 +136,9 @@ final class PeerPort {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             var channel = context.channel();
-            if (!pending.add(channel))
+            if (!pending.add(channel)) {
                 log.warn("pending", "too many connections on peer endpoint; closed the oldest incomplete one");
+            }
             var timeout = channel.eventLoop()
                     .schedule(
                             () -> {
@@ -144,7 +150,9 @@ final class PeerPort {
             if (secure || tls.secret().isRequired()) channel.pipeline().addFirst(new TlsSelector());
         }
 
-        /** Chooses the certificates by the server name, which is null if the first bytes are not a ClientHello with one. */
+        /**
+         * Chooses the certificates by the server name, which is null if the first bytes are not a ClientHello with one.
+         */
         private final class TlsSelector extends AbstractSniHandler<Optional<SslHandler>> {
             TlsSelector() {
                 super(FrameDecoder.SMALL_FRAME_BYTES, 0);
@@ -205,8 +213,9 @@ final class PeerPort {
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             var channel = context.channel();
-            if (suspended && in.readableBytes() > FrameDecoder.SMALL_FRAME_BYTES)
+            if (suspended && in.readableBytes() > FrameDecoder.SMALL_FRAME_BYTES) {
                 throw new DecoderException("too much data");
+            }
             if (suspended || in.readableBytes() < ArteryRelay.PREFACE_BYTES) return;
             int preface = in.getInt(in.readerIndex());
             if (!secretInTls && (preface == PREFACE || preface == SecretHandshake.PREFACE)) {
@@ -219,8 +228,9 @@ final class PeerPort {
                         .remove(this);
             } else if (ArteryRelay.isPreface(preface)) {
                 suspended = true;
-                if (tls.secret().isRequired() && !secretInTls)
+                if (tls.secret().isRequired() && !secretInTls) {
                     throw new HandshakeRejectedException(Reason.WRONG_SECRET);
+                }
                 if (!relay.isReady()) {
                     context.close(); // the peer's Artery connects again
                     return;
@@ -249,10 +259,11 @@ final class PeerPort {
             try {
                 if (!channel.isOpen()) return;
                 var result = task.call();
-                if (channel.isOpen())
+                if (channel.isOpen()) {
                     channel.eventLoop().execute(() -> {
                         if (channel.isOpen()) then.accept(result);
                     });
+                }
             } catch (Exception e) {
                 if (channel.isOpen()) reject(channel, e);
             }

@@ -9,8 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The secret that members share. During a rotation a member has two, and accepts every peer that knows one of them. A member without
- * a secret has the public one {@code none}, so a cluster gets its first secret by a rotation, too. Immutable.
+ * The secret that members share. During a rotation a member has two, and accepts every peer that knows one of them. A
+ * member without a secret has the public one {@code none}, so a cluster gets its first secret by a rotation, too.
+ * Immutable.
  */
 public final class PeerSecret {
     private static final String PUBLIC = "none";
@@ -37,18 +38,20 @@ public final class PeerSecret {
     }
 
     /**
-     * Parses one or two lines, each with a secret of at least 32 characters; one of two may be {@code none}. Ignores blank lines and
-     * surrounding white space.
+     * Parses one or two lines, each with a secret of at least 32 characters; one of two may be {@code none}. Ignores
+     * blank lines and surrounding white space.
      *
      * @throws IllegalArgumentException if the text has another form. The message does not quote it
      */
     public static PeerSecret parse(String text) {
         var lines =
                 text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-        if (lines.size() > 2 || lines.stream().allMatch(PUBLIC::equals))
+        if (lines.size() > 2 || lines.stream().allMatch(PUBLIC::equals)) {
             throw new IllegalArgumentException("expected one secret, or two on separate lines");
-        if (lines.stream().anyMatch(line -> line.length() < MIN_CHARS && !line.equals(PUBLIC)))
+        }
+        if (lines.stream().anyMatch(line -> line.length() < MIN_CHARS && !line.equals(PUBLIC))) {
             throw new IllegalArgumentException("a secret must have at least " + MIN_CHARS + " characters");
+        }
         return new PeerSecret(lines);
     }
 
@@ -68,8 +71,9 @@ public final class PeerSecret {
         boolean valid = false;
         for (var secret : secrets) {
             var expected = mac(secret, purpose, data);
-            for (int start = 0; start < PROOF_BYTES; start += MAC_BYTES)
+            for (int start = 0; start < PROOF_BYTES; start += MAC_BYTES) {
                 valid |= MessageDigest.isEqual(expected, Arrays.copyOfRange(proof, start, start + MAC_BYTES));
+            }
         }
         return valid;
     }

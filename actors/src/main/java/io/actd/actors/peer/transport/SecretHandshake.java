@@ -16,8 +16,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of the mutual challenge-response authentication with the {@link PeerSecret}. Passes on no byte until it has succeeded, and
- * then leaves the pipeline. Throws a {@link HandshakeRejectedException} if it fails.
+ * One side of the mutual challenge-response authentication with the {@link PeerSecret}. Passes on no byte until it has
+ * succeeded, and then leaves the pipeline. Throws a {@link HandshakeRejectedException} if it fails.
  *
  * <pre>
  *   client ── "acts", nonce ──▶ server
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *          ◀────────── proof ──     zeros if the client's proof was wrong
  * </pre>
  *
- * <p>A proof covers both nonces, so it cannot be replayed. With TLS it also covers the server's certificate, so that a man in the
- * middle cannot relay it (channel binding, as in RFC 5929 §4).
+ * <p>A proof covers both nonces, so it cannot be replayed. With TLS it also covers the server's certificate, so that a
+ * man in the middle cannot relay it (channel binding, as in RFC 5929 §4).
  */
 final class SecretHandshake extends ByteToMessageDecoder {
     /** "acts" in ASCII. */

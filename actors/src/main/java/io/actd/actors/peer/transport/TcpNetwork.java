@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The network between real processes, for one start of one member. The actor system must be configured by {@link PekkoConfig}.
- * Thread-safe.
+ * The network between real processes, for one start of one member. The actor system must be configured by
+ * {@link PekkoConfig}. Thread-safe.
  */
 public final class TcpNetwork implements PeerNetwork, AutoCloseable {
 
@@ -121,8 +121,9 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
             onOtherIncarnation.accept(sender.getPeerUrlsList());
         }
         var error = check(request, open.hello());
-        if (error == null && open.context.listener().wasRemoved(sender.getMemberId()))
+        if (error == null && open.context.listener().wasRemoved(sender.getMemberId())) {
             error = Reason.SENDER_REMOVED.text;
+        }
         if (error == null) {
             open.accept(channel, request);
             return;
@@ -141,7 +142,8 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         if (sender.getIncarnationId() != self.getIncarnationId()) {
             return Reason.CLUSTER_MISMATCH.text
                     + String.format(
-                            ": member %x has incarnation %x, member %x has %x; restart the wrong one with an empty data directory",
+                            ": member %x has incarnation %x, member %x has %x; restart the"
+                                    + " wrong one with an empty data directory",
                             sender.getMemberId(),
                             sender.getIncarnationId(),
                             self.getMemberId(),

@@ -32,7 +32,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 
 /**
- * Keeps a {@link Peer} actor and two {@link PeerChannel}s for each peer, by member ID, and passes them messages and accepted connections. Thread-safe.
+ * Keeps a {@link Peer} actor and two {@link PeerChannel}s for each peer, by member ID, and passes them messages and
+ * accepted connections. Thread-safe.
  *
  * <p>A connection from an unknown member ID is read, because that member may have joined while this one was down.
  * Nothing is sent to it until it is {@linkplain #introduce introduced}.
@@ -132,8 +133,9 @@ final class TcpTransport implements PeerTransport {
 
     @Override
     public synchronized void introduce(PeerAddress member) {
-        if (!peers.containsKey(member.memberId()) && peers.size() < MAX_PEERS)
+        if (!peers.containsKey(member.memberId()) && peers.size() < MAX_PEERS) {
             spawn(new PeerAddress(member.memberId(), List.of()));
+        }
         var peer = peers.get(member.memberId());
         if (peer != null) peer.actor().tell(new Peer.SetFoundUrls(PeerUrl.parseAll(member.peerUrls())));
     }
@@ -162,8 +164,9 @@ final class TcpTransport implements PeerTransport {
         var peer = spawn(
                 Peer.create(id, PeerUrl.parseAll(member.peerUrls()), stream, pipeline, this), "peer", Props.empty());
         peers.put(id, new Actors(peer, stream, pipeline));
-        for (var connection : accepted)
+        for (var connection : accepted) {
             if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));
+        }
     }
 
     private CompletableFuture<Done> stop(long id) {

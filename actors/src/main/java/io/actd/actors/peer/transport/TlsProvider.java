@@ -5,7 +5,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
-/** TLS for the peer URLs that ask for it, and the peer secret. Thread-safe. Methods may block unless they say otherwise. */
+/**
+ * TLS for the peer URLs that ask for it, and the peer secret. Thread-safe. Methods may block unless they say otherwise.
+ */
 public interface TlsProvider {
     /** The server name (SNI) that marks a connection of Artery whose TLS handshake proves the secret. */
     String ARTERY_SERVER_NAME = "artery.actd.invalid";

@@ -65,11 +65,12 @@ class PekkoConfigTest {
                         Version.apply(PekkoConfig.attributes("", release).getString("pekko.cluster.app-version")))
                 .toList();
         for (int i = 0; i < ascending.size(); i++) {
-            for (int j = 0; j < ascending.size(); j++)
+            for (int j = 0; j < ascending.size(); j++) {
                 assertEquals(
                         i > j,
                         PekkoConfig.isLater(ascending.get(i), ascending.get(j)),
                         ascending.get(i) + ", " + ascending.get(j));
+            }
         }
     }
 }

@@ -162,7 +162,9 @@ class ReachabilityMonitorTest {
         awaitCluster(one, two, three);
     }
 
-    /** Makes the first one the leader, and waits until each sees exactly their current systems, all up and reachable. */
+    /**
+     * Makes the first one the leader, and waits until each sees exactly their current systems, all up and reachable.
+     */
     private static void awaitCluster(TcpMember... members) {
         for (var member : members) member.transport.leader(members[0].address().memberId());
         members[0].await(() -> {

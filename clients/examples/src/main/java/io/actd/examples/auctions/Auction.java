@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An event-sourced entity that accepts rising bids until its deadline. It must close even if nobody sends it a message, so
- * Cluster Sharding remembers it, and starts it on another node after a crash. A closed auction stops itself.
+ * An event-sourced entity that accepts rising bids until its deadline. It must close even if nobody sends it a message,
+ * so Cluster Sharding remembers it, and starts it on another node after a crash. A closed auction stops itself.
  */
 final class Auction extends EventSourcedBehavior<Auction.Command, Auction.Event, Auction.State> {
     static final EntityTypeKey<Command> TYPE = EntityTypeKey.create(Command.class, "auction");
@@ -86,16 +86,18 @@ final class Auction extends EventSourcedBehavior<Auction.Command, Auction.Event,
 
     private Effect<Event, State> onBid(State state, Bid bid) {
         if (!state.open()) return Effect().reply(bid.replyTo(), StatusReply.error("the auction is not open"));
-        if (bid.amount() <= state.highestBid())
+        if (bid.amount() <= state.highestBid()) {
             return Effect().reply(bid.replyTo(), StatusReply.error("the highest bid is " + state.highestBid()));
+        }
         return Effect()
                 .persist(new BidPlaced(bid.bidder(), bid.amount()))
                 .thenReply(bid.replyTo(), placed -> StatusReply.success("accepted"));
     }
 
     private Effect<Event, State> onTick(State state) {
-        if (state.open() && Instant.now().isAfter(state.deadline()))
+        if (state.open() && Instant.now().isAfter(state.deadline())) {
             return Effect().persist(new Closed(state.highestBidder(), state.highestBid()));
+        }
         // Cluster Sharding forgets an entity that passivates.
         if (!state.open()) entity.getShard().tell(new ClusterSharding.Passivate<>(self));
         return Effect().none();

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cluster singleton that deletes the events of closed auctions, so that the journal does not grow. It blocks, and so it
- * runs on the dispatcher for blocking calls.
+ * A cluster singleton that deletes the events of closed auctions, so that the journal does not grow. It blocks, and so
+ * it runs on the dispatcher for blocking calls.
  */
 final class Janitor {
     /** {@link Results} writes a persistence ID under this prefix when it has processed the last event of that ID. */

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link Results} for one range of slices. The key {@code settings/workers} says how many ranges there are, and the remaining workers
- * are idle. The workers need not switch at the same time, because only one of them can commit each event.
+ * Runs {@link Results} for one range of slices. The key {@code settings/workers} says how many ranges there are, and
+ * the remaining workers are idle. The workers need not switch at the same time, because only one of them can commit
+ * each event.
  */
 final class ResultsWorker {
     static final int MAX_WORKERS = 4;

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * A thread pool that grows with the number of blocked tasks, but not with the number of queued ones. Idle threads end.
  *
  * <p>The JDK's pools do not suit callbacks that may block. A fixed pool deadlocks when all its tasks wait for queued
- * ones, a cached pool starts up to a thread for each task of a burst, and a fork-join pool notices only managed blocking.
+ * ones, a cached pool starts up to a thread for each task of a burst, and a fork-join pool notices only managed
+ * blocking.
  */
 final class ElasticThreadPool implements Executor {
     private static final long TICK_MILLIS = 20;
@@ -26,7 +27,9 @@ final class ElasticThreadPool implements Executor {
     private final int parallelism;
     private final ThreadPoolExecutor workers;
     private final ScheduledThreadPoolExecutor timer;
-    /** For each busy thread, the tick at which its task began. Ticks, unlike a clock, stand still while the JVM does. */
+    /**
+     * For each busy thread, the tick at which its task began. Ticks, unlike a clock, stand still while the JVM does.
+     */
     private final Map<Thread, Long> running = new ConcurrentHashMap<>();
 
     private final AtomicLong ticks = new AtomicLong();

@@ -40,7 +40,10 @@ public final class DistributedBarrier {
         store.delete(path);
     }
 
-    /** Waits until the barrier is removed, even if it is set again at once; false if it was still there after {@code timeout}. */
+    /**
+     * Waits until the barrier is removed, even if it is set again at once; false if it was still there after
+     * {@code timeout}.
+     */
     public boolean waitOnBarrier(Duration timeout) throws InterruptedException {
         long deadline = WaitQueue.deadline(timeout);
         long firstSeen = Long.MAX_VALUE;
@@ -48,10 +51,12 @@ public final class DistributedBarrier {
             while (true) {
                 var barrier = store.get(Op.get(path));
                 firstSeen = Math.min(firstSeen, barrier.revision());
-                if (barrier.keyValues().isEmpty() || barrier.keyValues().get(0).createRevision() > firstSeen)
+                if (barrier.keyValues().isEmpty() || barrier.keyValues().get(0).createRevision() > firstSeen) {
                     return true;
-                if (!waitQueue.awaitChange(Keys.key(path), barrier.revision() + 1, Change::deleted, deadline))
+                }
+                if (!waitQueue.awaitChange(Keys.key(path), barrier.revision() + 1, Change::deleted, deadline)) {
                     return false;
+                }
             }
         } catch (StoreException e) {
             throw waitQueue.translate(e);

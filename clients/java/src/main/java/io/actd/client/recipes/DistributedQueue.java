@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A FIFO work queue. A consumer that takes an item holds it until it calls {@link Item#complete}. If its session is lost
- * before that, another consumer gets the item. Each item is therefore processed at least once and completed exactly
- * once. The queue is designed for thousands of items, not millions.
+ * A FIFO work queue. A consumer that takes an item holds it until it calls {@link Item#complete}. If its session is
+ * lost before that, another consumer gets the item. Each item is therefore processed at least once and completed
+ * exactly once. The queue is designed for thousands of items, not millions.
  */
 public final class DistributedQueue {
     /** An item claimed by this consumer. If it is closed without {@link #complete}, another consumer gets it. */
@@ -153,8 +153,9 @@ public final class DistributedQueue {
             LockHandle.deleteLater(store, session, Keys.key(key).hasValue(claimId));
             throw e;
         }
-        if (claimed.succeeded())
+        if (claimed.succeeded()) {
             return Optional.of(new Item(store, new LockHandle(store, session, key, claimed.revision()), item));
+        }
         return claimed.getResult(0)
                 .first()
                 .filter(claim ->

@@ -24,8 +24,8 @@ public interface InterProcessLock {
     Optional<LockHandle> acquire(Duration timeout) throws InterruptedException;
 
     /**
-     * Acquires it without blocking the caller. Cancelling the future, or a timeout set with {@code orTimeout}, leaves the
-     * queue, and releases the lock if it was acquired at that moment. Cancelling a dependent stage does not.
+     * Acquires it without blocking the caller. Cancelling the future, or a timeout set with {@code orTimeout}, leaves
+     * the queue, and releases the lock if it was acquired at that moment. Cancelling a dependent stage does not.
      *
      * <p>The future fails with {@link SessionLostException} if the session is lost while waiting. Dependent stages may
      * block. Calls that overlap may join the queue in any order. Before Java 21, each wait occupies a platform thread.

@@ -37,7 +37,9 @@ public final class InterProcessMultiLock {
         }
     }
 
-    /** Acquires all locks without blocking the caller. The future is like that of {@link InterProcessLock#acquireAsync}. */
+    /**
+     * Acquires all locks without blocking the caller. The future is like that of {@link InterProcessLock#acquireAsync}.
+     */
     public CompletableFuture<List<LockHandle>> acquireAsync() {
         return Background.start(
                 () -> acquire(WaitQueue.FOREVER).orElseThrow(SessionLostException::new),

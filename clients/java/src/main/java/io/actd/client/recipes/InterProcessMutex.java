@@ -16,8 +16,8 @@ public final class InterProcessMutex implements InterProcessLock {
     private final String prefix;
 
     /**
-     * Refers to the lock at {@code path}. Every key under {@code path/} that has a lease counts as a waiter, except
-     * the addresses of a {@link ServiceRegistry}.
+     * Refers to the lock at {@code path}. Every key under {@code path/} that has a lease counts as a waiter, except the
+     * addresses of a {@link ServiceRegistry}.
      *
      * @param session the lock is released when its lease expires or is revoked
      */

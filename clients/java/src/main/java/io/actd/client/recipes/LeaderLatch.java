@@ -27,7 +27,9 @@ public final class LeaderLatch implements AutoCloseable {
         /** Called when this process has become the leader. To resign, close the latch, not {@code leadership}. */
         void onElected(LockHandle leadership);
 
-        /** Called when the leadership may be lost or the latch was closed. Another process may already be the leader. */
+        /**
+         * Called when the leadership may be lost or the latch was closed. Another process may already be the leader.
+         */
         void onRevoked();
     }
 
@@ -142,8 +144,8 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Like {@link #await()}, without blocking the caller. Cancelling the future ends only the wait: the process remains a
-     * candidate until the latch is closed.
+     * Like {@link #await()}, without blocking the caller. Cancelling the future ends only the wait: the process remains
+     * a candidate until the latch is closed.
      */
     @SuppressWarnings("NullAway") // null is the only value of Void
     public CompletableFuture<Void> awaitAsync() {

@@ -80,8 +80,9 @@ public final class LeaderSelector implements AutoCloseable {
             } catch (InterruptedException e) {
                 // by close()
             } catch (StoreException e) {
-                if (!closed && !store.isClosed())
+                if (!closed && !store.isClosed()) {
                     LOG.log(Level.WARNING, "failed to campaign in election " + path + ", retrying: " + e.getMessage());
+                }
             }
             pause(); // also after a task that returns at once
         }

@@ -41,7 +41,9 @@ public final class LiveConfiguration implements AutoCloseable {
         this.cache = new TreeCache(store, Keys.prefix(this.prefix));
         cache.onChange(
                 change -> { // the first listener, so that all others see the new value
-                    for (var setting : settings) if (change.key().toString().equals(setting.key)) setting.read(cache);
+                    for (var setting : settings) {
+                        if (change.key().toString().equals(setting.key)) setting.read(cache);
+                    }
                 });
     }
 

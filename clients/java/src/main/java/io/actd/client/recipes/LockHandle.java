@@ -33,8 +33,8 @@ public final class LockHandle implements AutoCloseable {
     }
 
     /**
-     * A condition that is true in the store as long as this is held, and never again. Use it for writes that only the holder may
-     * do.
+     * A condition that is true in the store as long as this is held, and never again. Use it for writes that only the
+     * holder may do.
      *
      * <pre>{@code
      * boolean done = store.when(lock.stillHeld()).then(put("stock/7", "11")).commit().succeeded();

@@ -17,11 +17,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Registers and looks up service addresses, in the registry that DNS, health checks, {@code actdctl service}, the console
- * and Pekko Discovery use. An address stays registered as long as its process is alive. Thread-safe.
+ * Registers and looks up service addresses, in the registry that DNS, health checks, {@code actdctl service}, the
+ * console and Pekko Discovery use. An address stays registered as long as its process is alive. Thread-safe.
  *
- * <p>An instance is the key {@code /services/NAME/HOST:PORT} with a value of etcd's Go package {@code naming/endpoints}.
- * A client's namespace precedes this key like any other, so such a client has a registry of its own.
+ * <p>An instance is the key {@code /services/NAME/HOST:PORT} with a value of etcd's Go package
+ * {@code naming/endpoints}. A client's namespace precedes this key like any other, so such a client has a registry of
+ * its own.
  */
 public final class ServiceRegistry implements AutoCloseable {
     private final Store store;
@@ -44,8 +45,9 @@ public final class ServiceRegistry implements AutoCloseable {
      * @throws IllegalArgumentException unless the prefix is empty or ends with a slash
      */
     public ServiceRegistry(Store store, Duration ttl, String prefix) {
-        if (!prefix.isEmpty() && !prefix.endsWith("/"))
+        if (!prefix.isEmpty() && !prefix.endsWith("/")) {
             throw new IllegalArgumentException("the prefix must be empty or end with a slash");
+        }
         this.prefix = prefix;
         this.store = requireNonNull(store, "store");
         this.ttl = requireNonNull(ttl, "ttl");
@@ -69,8 +71,8 @@ public final class ServiceRegistry implements AutoCloseable {
     }
 
     /**
-     * Returns the distinct addresses of a service. The first call reads them from the store; later calls use a cache that a
-     * watch keeps up to date. Malformed values are left out.
+     * Returns the distinct addresses of a service. The first call reads them from the store; later calls use a cache
+     * that a watch keeps up to date. Malformed values are left out.
      *
      * @throws io.actd.client.AccessDeniedException if the user may not read the keys of this service
      * @throws IllegalArgumentException if the name starts with a slash, as a key prefix does
@@ -91,8 +93,9 @@ public final class ServiceRegistry implements AutoCloseable {
     }
 
     private TreeCache cache(String service) {
-        if (service.startsWith("/"))
+        if (service.startsWith("/")) {
             throw new IllegalArgumentException("a service name does not include the key prefix: " + service);
+        }
         var cache = known.computeIfAbsent(service, name -> new TreeCache(store, Keys.prefix(prefix + name + "/")));
         cache.resumeIfFailed();
         return cache;
@@ -114,8 +117,9 @@ public final class ServiceRegistry implements AutoCloseable {
             if (isInstance) instanceKeys.add(change.key());
             if (wasInstance || isInstance) listener.run();
         });
-        for (var keyValue : cache.keyValues())
+        for (var keyValue : cache.keyValues()) {
             if (instance(service, keyValue).isPresent()) instanceKeys.add(keyValue.key());
+        }
     }
 
     /** Stops following services. Registered addresses stay until their {@link EphemeralKey} is closed. */

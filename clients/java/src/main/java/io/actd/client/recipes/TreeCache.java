@@ -129,7 +129,9 @@ public final class TreeCache implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        for (var change : changes) for (var listener : listeners) notifyListener(listener, change);
+        for (var change : changes) {
+            for (var listener : listeners) notifyListener(listener, change);
+        }
     }
 
     /** Calls one listener. If it fails, the others are still called. */

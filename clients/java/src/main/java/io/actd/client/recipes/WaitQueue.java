@@ -112,8 +112,8 @@ final class WaitQueue {
     }
 
     /**
-     * Joins the queue and waits until no earlier waiter is left under {@code blockingPrefix}; empty on a timeout. Watches
-     * only the direct predecessor, so a release wakes a single waiter.
+     * Joins the queue and waits until no earlier waiter is left under {@code blockingPrefix}; empty on a timeout.
+     * Watches only the direct predecessor, so a release wakes a single waiter.
      */
     Optional<LockHandle> acquire(String prefix, String value, String blockingPrefix, Duration timeout)
             throws InterruptedException {
@@ -164,8 +164,9 @@ final class WaitQueue {
                     return true;
                 }
                 if (!awaitAny(
-                        List.of(blocking, Keys.key(waiter.key())), seen.revision() + 1, Change::deleted, deadline))
+                        List.of(blocking, Keys.key(waiter.key())), seen.revision() + 1, Change::deleted, deadline)) {
                     return false;
+                }
             }
         } catch (StoreException e) {
             throw translate(e);

@@ -61,12 +61,13 @@ class RecipesTest extends ServerTest {
         var results = new ArrayList<T>();
         try (var pool = Executors.newVirtualThreadPerTaskExecutor()) {
             var tasks = new ArrayList<Callable<T>>();
-            for (int i = 0; i < count; i++)
+            for (int i = 0; i < count; i++) {
                 tasks.add(() -> {
                     try (var own = store.session()) {
                         return work.apply(own).call();
                     }
                 });
+            }
             for (var result : pool.invokeAll(tasks)) results.add(result.get());
         }
         return results;
@@ -410,10 +411,11 @@ class RecipesTest extends ServerTest {
                         "path", () -> new InterProcessMutex(store, session, null),
                         "session", () -> new InterProcessMutex(store, null, "null"),
                         "listener", () -> store.watch("null", null))
-                .entrySet())
+                .entrySet()) {
             assertEquals(
                     call.getKey(),
                     assertThrows(NullPointerException.class, call.getValue()).getMessage());
+        }
     }
 
     @Test

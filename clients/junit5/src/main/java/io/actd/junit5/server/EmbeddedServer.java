@@ -47,8 +47,9 @@ public final class EmbeddedServer {
      */
     public EmbeddedServer(Map<String, String> flags, String log) throws StartupException {
         synchronized (EmbeddedServer.class) { // members that start together would log before the level is set
-            if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context)
+            if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
                 context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.valueOf(log));
+            }
         }
         checkStorageEngine();
         node = Node.start(NodeConfig.parse(flags), new Failpoints(), new HostProcess() {
@@ -130,8 +131,9 @@ public final class EmbeddedServer {
         if (!leases.isEmpty()) isExpiring(member, leases.get(0), deadline);
         clock.advance(time);
         for (long lease : leases) {
-            while (System.nanoTime() - deadline < 0 && isExpiring(member, lease, deadline))
+            while (System.nanoTime() - deadline < 0 && isExpiring(member, lease, deadline)) {
                 LockSupport.parkNanos(1_000_000);
+            }
         }
     }
 

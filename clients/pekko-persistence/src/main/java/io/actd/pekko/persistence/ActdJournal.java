@@ -111,11 +111,13 @@ public final class ActdJournal extends AsyncWriteJournal {
                 .thenCompose(found -> {
                     shared.checkNotRestored();
                     // The key already has this value if the first response was lost.
-                    if (found.getResult(0).first().map(KeyValue::value).equals(Optional.of(last.value())))
+                    if (found.getResult(0).first().map(KeyValue::value).equals(Optional.of(last.value()))) {
                         return completedStage(null);
+                    }
                     long highest = JournalKeys.sequence(found.getResult(1));
-                    if (highest == 0 && batch.previous() == 0)
+                    if (highest == 0 && batch.previous() == 0) {
                         return deleter.completeDeleteAll(id).thenCompose(done -> write(batch));
+                    }
                     throw new ConcurrentModificationException("the journal of " + id + " ends at sequence number "
                             + highest + ", not at " + batch.previous() + ": "
                             + (highest > batch.previous()
@@ -131,11 +133,13 @@ public final class ActdJournal extends AsyncWriteJournal {
         var read = store.when().then(Op.get(keys.highest(id)), snapshot);
         return FutureConverters.asScala(sequencer.then(id, read::commit).thenApply(found -> {
             long highest = JournalKeys.sequence(found.getResult(0));
-            if (highest == 0 && from > 0 && found.getResult(1).count() == 0)
-                throw new IllegalStateException(
-                        id + " has loaded a snapshot at sequence number " + from
-                                + ", but actd has neither that snapshot nor any of its events. If the snapshot is from another"
-                                + " plugin, copy the old journal with JournalMigration, or delete the snapshot if it is obsolete");
+            if (highest == 0 && from > 0 && found.getResult(1).count() == 0) {
+                throw new IllegalStateException(id + " has loaded a snapshot at sequence number " + from
+                        + ", but actd has neither that snapshot nor any of its"
+                        + " events. If the snapshot is from another"
+                        + " plugin, copy the old journal with JournalMigration, or"
+                        + " delete the snapshot if it is obsolete");
+            }
             gaps.set(id, highest, from);
             return highest;
         }));

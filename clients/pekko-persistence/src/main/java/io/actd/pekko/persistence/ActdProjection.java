@@ -39,8 +39,8 @@ public final class ActdProjection {
     public interface Handler<E> {
         /**
          * Processes one envelope, on a thread that may block. It can be called several times for the same envelope, so
-         * it must have no effect outside the transaction. If it throws, its writes for this envelope are discarded, and the
-         * {@link RecoveryStrategy} applies.
+         * it must have no effect outside the transaction. If it throws, its writes for this envelope are discarded, and
+         * the {@link RecoveryStrategy} applies.
          */
         void process(ProjectionTransaction transaction, E envelope);
     }
@@ -48,14 +48,15 @@ public final class ActdProjection {
     private ActdProjection() {}
 
     /**
-     * Returns a behavior that runs the projection until its actor stops. Run it with {@code ShardedDaemonProcess} or as a
-     * cluster singleton. After a failure, it restarts from the stored offset, with the delays of
+     * Returns a behavior that runs the projection until its actor stops. Run it with {@code ShardedDaemonProcess} or as
+     * a cluster singleton. After a failure, it restarts from the stored offset, with the delays of
      * {@code pekko.projection.restart-backoff}. If two instances run at the same time, only one of them commits each
      * envelope, and the other one restarts.
      *
      * <p>One transaction writes the results and the offset, so each envelope takes effect exactly once.
      *
-     * @param source its offsets must be of the type {@code Sequence} or {@link SliceOffset}, like those of {@link ActdReadJournal}
+     * @param source its offsets must be of the type {@code Sequence} or {@link SliceOffset}, like those of
+     *     {@link ActdReadJournal}
      * @throws IllegalArgumentException if the source has a range of slices that is not a result of {@code sliceRanges}
      */
     public static <E> Behavior<Void> exactlyOnce(
@@ -74,9 +75,10 @@ public final class ActdProjection {
     }
 
     /**
-     * Like {@link #exactlyOnce(ProjectionId, SourceProvider, Handler)}, for a handler with effects outside the store. It gets one envelope
-     * at a time. The offset is saved afterwards, at the latest as {@code pekko.projection.at-least-once} specifies. After a crash, or
-     * while two instances run, the envelopes since the saved offset are processed again.
+     * Like {@link #exactlyOnce(ProjectionId, SourceProvider, Handler)}, for a handler with effects outside the store.
+     * It gets one envelope at a time. The offset is saved afterwards, at the latest as
+     * {@code pekko.projection.at-least-once} specifies. After a crash, or while two instances run, the envelopes since
+     * the saved offset are processed again.
      *
      * @param handlers creates a handler at each start and restart; an {@code ActorHandler} is not supported
      */
@@ -109,8 +111,8 @@ public final class ActdProjection {
     }
 
     /**
-     * Pauses all workers with this name, including those that start later. The stage completes when the request is stored. Each worker
-     * then finishes its current envelope, and reports the pause in its {@link #status}.
+     * Pauses all workers with this name, including those that start later. The stage completes when the request is
+     * stored. Each worker then finishes its current envelope, and reports the pause in its {@link #status}.
      */
     public static CompletionStage<Done> pause(ClassicActorSystemProvider system, String name) {
         return store(system)
@@ -139,8 +141,9 @@ public final class ActdProjection {
         var prefix = ProjectionKeys.of(system, name).statusPrefix();
         return store(system).getAll(Keys.prefix(prefix)).thenApply(found -> {
             var workers = new TreeMap<String, ProjectionStatus>();
-            for (var stored : found.keyValues())
+            for (var stored : found.keyValues()) {
                 workers.put(stored.key().toString().substring(prefix.length()), ProjectionStatus.parse(stored));
+            }
             return workers;
         });
     }

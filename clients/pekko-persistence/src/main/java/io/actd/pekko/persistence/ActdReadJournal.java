@@ -45,10 +45,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * PersistenceQuery.get(system).getReadJournalFor(ActdReadJournal.class, ActdReadJournal.IDENTIFIER)
  * }</pre>
  *
- * <p>A {@code current…} query returns what was written before its stream started. The others continue with a watch.
- * No query returns events that were deleted before it started, or depends on history that the store has compacted.
- * A stream fails with a
- * {@link StoreException} if a read fails; restart it from the last offset.
+ * <p>A {@code current…} query returns what was written before its stream started. The others continue with a watch. No
+ * query returns events that were deleted before it started, or depends on history that the store has compacted. A
+ * stream fails with a {@link StoreException} if a read fails; restart it from the last offset.
  */
 public final class ActdReadJournal
         implements PersistenceIdsQuery,
@@ -82,7 +81,9 @@ public final class ActdReadJournal
         this.slices = new SliceQueries(keys, feed, loader, Persistence.get(system), this::adapt);
     }
 
-    /** The IDs that have had an event, in the order of their first events. Only {@link EventSourcedCleanup} removes one. */
+    /**
+     * The IDs that have had an event, in the order of their first events. Only {@link EventSourcedCleanup} removes one.
+     */
     @Override
     public Source<String, NotUsed> currentPersistenceIds() {
         return feed.current(Keys.prefix(keys.idIndex()), 0).map(this::persistenceId);
@@ -198,8 +199,10 @@ public final class ActdReadJournal
      * The events of an entity type whose slices are between both bounds, inclusive, in the order of their commits.
      *
      * @param entityType the part of the persistence IDs before the first {@code |}; empty for IDs without one
-     * @param offset exclusive; a {@link SliceOffset} from any range of slices, or {@link Offset#noOffset} for all events
-     * @throws IllegalArgumentException if the offset is of another class or entity type, or the range is not within 0 to 1023
+     * @param offset exclusive; a {@link SliceOffset} from any range of slices, or {@link Offset#noOffset} for all
+     *     events
+     * @throws IllegalArgumentException if the offset is of another class or entity type, or the range is not within 0
+     *     to 1023
      */
     @Override
     public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentEventsBySlices(
@@ -237,7 +240,10 @@ public final class ActdReadJournal
                 .thenApply(found -> found.map(envelope -> Instant.ofEpochMilli(envelope.timestamp())));
     }
 
-    /** Reads one event, or its first part if an adapter splits it. The stage fails with {@link NoSuchElementException} if there is none. */
+    /**
+     * Reads one event, or its first part if an adapter splits it. The stage fails with {@link NoSuchElementException}
+     * if there is none.
+     */
     @Override
     public <E> CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
             String id, long sequenceNr) {

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** Keeps snapshots in the store, large ones in chunks: {@code pekko.persistence.snapshot-store.plugin = actd.snapshot}. */
+/**
+ * Keeps snapshots in the store, large ones in chunks: {@code pekko.persistence.snapshot-store.plugin = actd.snapshot}.
+ */
 public final class ActdSnapshotStore extends SnapshotStore {
     private static final int KEYS_PER_PAGE = 1000;
 
@@ -89,12 +91,14 @@ public final class ActdSnapshotStore extends SnapshotStore {
 
     @Override
     public Future<@Nullable Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-        if (snapshot instanceof Migrated migrated)
+        if (snapshot instanceof Migrated migrated) {
             return doSaveAsync(migrated.original.metadata(), migrated.original.snapshot());
+        }
         var payload = Payload.of(serialization, "", metadata.timestamp(), new Snapshot(snapshot));
-        if (metadata.metadata().isDefined())
+        if (metadata.metadata().isDefined()) {
             payload = payload.withMetadata(
                     Payload.of(serialization, "", 0, metadata.metadata().get()));
+        }
         return FutureConverters.asScala(storage.save(metadata.persistenceId(), metadata.sequenceNr(), payload));
     }
 
@@ -112,8 +116,9 @@ public final class ActdSnapshotStore extends SnapshotStore {
     private CompletionStage<@Nullable Void> delete(String id, SnapshotSelectionCriteria criteria, long from) {
         long to = criteria.maxSequenceNr();
         if (to < from) return completedStage(null);
-        if (criteria.maxTimestamp() == Long.MAX_VALUE && criteria.minTimestamp() <= 0)
+        if (criteria.maxTimestamp() == Long.MAX_VALUE && criteria.minTimestamp() <= 0) {
             return storage.delete(id, from, to);
+        }
         var read = Op.get(layout.snapshots(id).between(from, to));
         return SizeLimits.readPage(KEYS_PER_PAGE, count -> store.when().then(read.limit(count)))
                 .thenCompose(found -> {
@@ -121,8 +126,9 @@ public final class ActdSnapshotStore extends SnapshotStore {
                     CompletionStage<@Nullable Void> all = completedStage(null);
                     for (var stored : page) {
                         long sequence = Numbered.sequence(stored);
-                        if (criteria.matches(metadata(id, stored)))
+                        if (criteria.matches(metadata(id, stored))) {
                             all = all.thenCompose(before -> storage.delete(id, sequence, sequence));
+                        }
                     }
                     if (!found.getResult(0).hasMore()) return all;
                     long next = Numbered.sequence(page.get(page.size() - 1)) + 1;

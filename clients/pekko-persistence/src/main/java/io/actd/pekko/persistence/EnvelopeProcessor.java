@@ -26,8 +26,8 @@ import scala.util.control.NonFatal;
 /**
  * Calls the handler of a projection and commits its offsets, from one start of a worker to its stop or failure.
  *
- * <p>It works in steps on the dispatcher for blocking calls. A step handles as many envelopes as fit in one transaction, and commits
- * them. A pause and the delay of a retry lie between two steps, and so they hold no thread.
+ * <p>It works in steps on the dispatcher for blocking calls. A step handles as many envelopes as fit in one
+ * transaction, and commits them. A pause and the delay of a retry lie between two steps, and so they hold no thread.
  */
 final class EnvelopeProcessor<E> {
     private static final int MAX_CONFLICTS = 100;
@@ -92,10 +92,13 @@ final class EnvelopeProcessor<E> {
         return handler.start();
     }
 
-    /** Starts no further call of the handler, and stops it after the current step. Only the first call has an effect. */
+    /**
+     * Starts no further call of the handler, and stops it after the current step. Only the first call has an effect.
+     */
     CompletionStage<Done> stop(@Nullable Throwable failure) {
-        if (!stopped.completeExceptionally(new CancellationException()))
+        if (!stopped.completeExceptionally(new CancellationException())) {
             return CompletableFuture.completedFuture(Done.getInstance());
+        }
         return CompletableFuture.supplyAsync(() -> stopHandler(failure), blocking)
                 .thenCompose(done -> done);
     }
@@ -148,15 +151,18 @@ final class EnvelopeProcessor<E> {
             }
             // The transaction also has the reads for a failed envelope.
             boolean divisible = handled > 1 || failure != null;
-            if (handled > 0 && !commit(transaction, envelopes.get(handled - 1), divisible, offsets))
+            if (handled > 0 && !commit(transaction, envelopes.get(handled - 1), divisible, offsets)) {
                 return onConflict(handled);
+            }
             // The stop may have caused the failure, so the next start gets the envelope again.
             if (failure == null || stopped.isDone()) return new Step(handled, Duration.ZERO);
             transaction.checkReads();
             // A failure counts only if the handler has read current values. A commit has checked that already.
             if (handled == 0
                     && !transaction.isEmpty()
-                    && !transaction.complete(transaction.build().commit())) return onConflict(1);
+                    && !transaction.complete(transaction.build().commit())) {
+                return onConflict(1);
+            }
             var recovered = recover(envelopes.get(handled), failure, offsets);
             return new Step(handled + recovered.committed, recovered.delay);
         } finally {
@@ -193,8 +199,9 @@ final class EnvelopeProcessor<E> {
             LOG.warn("attempt {} has failed for {}: {}", failures, describe(envelope, offsets), failure.toString());
             return new Step(0, recovery.delay());
         }
-        if (!recovery.skips())
+        if (!recovery.skips()) {
             throw new IllegalStateException("failed to process " + describe(envelope, offsets), failure);
+        }
         if (!commit(new ProjectionTransaction(store, cache), envelope, false, offsets)) return onConflict(1);
         LOG.warn("skipped {}", describe(envelope, offsets), failure);
         status.onSkipped();
@@ -205,12 +212,15 @@ final class EnvelopeProcessor<E> {
     private boolean commit(ProjectionTransaction transaction, E last, boolean divisible, OffsetStore offsets) {
         try {
             if (!transaction.complete(
-                    offsets.commit(transaction.build(), projection.source().extractOffset(last)))) return false;
+                    offsets.commit(transaction.build(), projection.source().extractOffset(last)))) {
+                return false;
+            }
         } catch (StoreUnavailableException | OutcomeUnknownException e) {
             throw e; // a smaller transaction would not help
         } catch (StoreException e) {
-            if (!divisible || transaction.isEmpty())
+            if (!divisible || transaction.isEmpty()) {
                 throw new IllegalStateException("failed to commit " + describe(last, offsets), e);
+            }
             return false;
         }
         stepEnvelopes = (int) Math.min(maxStepEnvelopes, 2L * stepEnvelopes);
@@ -222,8 +232,9 @@ final class EnvelopeProcessor<E> {
     }
 
     private Step onConflict(int envelopes) {
-        if (++conflicts > MAX_CONFLICTS)
+        if (++conflicts > MAX_CONFLICTS) {
             throw new IllegalStateException("other clients keep changing the keys that the handler reads");
+        }
         stepEnvelopes = Math.max(1, envelopes / 2);
         return new Step(0, Duration.ZERO);
     }

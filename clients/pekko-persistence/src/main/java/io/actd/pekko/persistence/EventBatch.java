@@ -43,8 +43,9 @@ final class EventBatch {
                 var payload = event.payload();
                 if (payload instanceof Tagged tagged) {
                     payload = tagged.payload();
-                    for (var tag : CollectionConverters.asJava(tagged.tags()))
+                    for (var tag : CollectionConverters.asJava(tagged.tags())) {
                         tags.computeIfAbsent(tag, absent -> new ArrayList<>()).add(event.sequenceNr());
+                    }
                 }
                 events.add(event.withPayload(payload).withTimestamp(timeMillis));
             }
@@ -55,23 +56,27 @@ final class EventBatch {
         }
 
         private static void check(Map<String, List<Long>> tags) {
-            if (tags.size() >= MAX_WRITES_AND_TAGS)
+            if (tags.size() >= MAX_WRITES_AND_TAGS) {
                 throw new IllegalArgumentException("an atomic write can have at most " + (MAX_WRITES_AND_TAGS - 1)
                         + " different tags, not " + tags.size());
+            }
             tags.forEach((tag, sequences) -> {
-                if (tag.contains(JournalKeys.SEPARATOR))
+                if (tag.contains(JournalKeys.SEPARATOR)) {
                     throw new IllegalArgumentException("a tag must not contain the character U+0000");
-                if (sequences.size() >= TagOffset.POSITIONS_PER_REVISION)
+                }
+                if (sequences.size() >= TagOffset.POSITIONS_PER_REVISION) {
                     throw new IllegalArgumentException("too many events of one atomic write have the tag " + tag);
+                }
             });
         }
 
         /** The size of the value, and an estimate for the index entries. */
         private long bytes() {
             long bytes = value.length();
-            for (var tag : tags.entrySet())
+            for (var tag : tags.entrySet()) {
                 bytes += 2L * Bytes.of(tag.getKey()).length()
                         + (long) MAX_BYTES_PER_SEQUENCE * tag.getValue().size();
+            }
             return bytes;
         }
     }
@@ -145,7 +150,8 @@ final class EventBatch {
     }
 
     /**
-     * Writes the batch if it continues the stored events. A new entity also requires that no tags of a deleted one remain.
+     * Writes the batch if it continues the stored events. A new entity also requires that no tags of a deleted one
+     * remain.
      *
      * @param positions for each tag, the number of events that precede this batch in its revision; updated
      */
@@ -162,8 +168,9 @@ final class EventBatch {
             int end = positions.merge(tag, sequences.size(), Integer::sum);
             puts.add(new TagEntry(id, last, end - sequences.size(), sequences).put(keys, tag));
         });
-        if (!tags.isEmpty())
+        if (!tags.isEmpty()) {
             puts.add(Op.put(keys.tagsOf(id).at(last), Bytes.of(String.join(JournalKeys.SEPARATOR, tags.keySet()))));
+        }
         if (previous == 0) puts.add(Op.put(keys.idIndex().concat(id), Bytes.EMPTY));
         return new Op.Txn(conditions, puts, List.of());
     }

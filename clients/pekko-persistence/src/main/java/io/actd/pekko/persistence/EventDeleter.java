@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the events of a persistence ID. One transaction deletes the events, and later ones delete their entries in the
- * tag index. The lists of tags name those entries, and are deleted last. A deletion that was interrupted is therefore
- * completed by the next one.
+ * Deletes the events of a persistence ID. One transaction deletes the events, and later ones delete their entries in
+ * the tag index. The lists of tags name those entries, and are deleted last. A deletion that was interrupted is
+ * therefore completed by the next one.
  */
 record EventDeleter(AsyncStore store, JournalKeys keys) {
     private static final int LISTS_PER_PAGE = 1000;
@@ -26,7 +26,8 @@ record EventDeleter(AsyncStore store, JournalKeys keys) {
     /**
      * Deletes the events up to a sequence number, inclusive. The highest sequence number remains.
      *
-     * @param checkNotRestored runs after a read, because a restore may have removed the snapshot that replaces the events
+     * @param checkNotRestored runs after a read, because a restore may have removed the snapshot that replaces the
+     *     events
      */
     CompletionStage<@Nullable Void> deleteTo(String id, long to, Runnable checkNotRestored) {
         var deleted = keys.deleted(id);
@@ -55,8 +56,8 @@ record EventDeleter(AsyncStore store, JournalKeys keys) {
     }
 
     /**
-     * Deletes all keys that the journal and the snapshot store have for the ID. The transaction has a condition and is not
-     * idempotent, because neither a delayed request nor a retry may delete a new entity with the same ID.
+     * Deletes all keys that the journal and the snapshot store have for the ID. The transaction has a condition and is
+     * not idempotent, because neither a delayed request nor a retry may delete a new entity with the same ID.
      */
     CompletionStage<@Nullable Void> deleteAll(String id) {
         var highest = keys.highest(id);

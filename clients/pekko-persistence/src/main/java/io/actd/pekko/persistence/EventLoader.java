@@ -22,8 +22,9 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Reads the events of many entities with one request, for the queries by tag and by slice.
  *
- * <p>The size of an event is unknown before it is read. But one request wrote all events of a revision, so together they are
- * no larger than the store's {@code --max-request-bytes}. A limit on the revisions of a read therefore bounds its bytes.
+ * <p>The size of an event is unknown before it is read. But one request wrote all events of a revision, so together
+ * they are no larger than the store's {@code --max-request-bytes}. A limit on the revisions of a read therefore bounds
+ * its bytes.
  */
 record EventLoader(AsyncStore store, JournalKeys keys, Serialization serialization) {
     /** With the store's default limits, a response has at most 12 MiB of events. */
@@ -38,9 +39,11 @@ record EventLoader(AsyncStore store, JournalKeys keys, Serialization serializati
     /**
      * Refers to events that one transaction wrote for one entity.
      *
-     * @param origin a key of that transaction. Once it is deleted, the sequence numbers may belong to a new entity with the same ID.
+     * @param origin a key of that transaction. Once it is deleted, the sequence numbers may belong to a new entity with
+     *     the same ID.
      * @param writes the keys of the atomic writes
-     * @param mayBePartlyDeleted false if only the last event of a write is needed, which is deleted together with the key
+     * @param mayBePartlyDeleted false if only the last event of a write is needed, which is deleted together with the
+     *     key
      */
     record Pointer(KeyValue origin, String id, Keys writes, boolean mayBePartlyDeleted) {
         private int ops() {
@@ -56,7 +59,10 @@ record EventLoader(AsyncStore store, JournalKeys keys, Serialization serializati
     /** @param deletedTo the events up to this sequence number are deleted */
     record Loaded(Pointer pointer, List<KeyValue> writes, long deletedTo) {}
 
-    /** Keeps the order, and omits pointers whose origin is deleted. The pointers that arrive during a read share the next ones. */
+    /**
+     * Keeps the order, and omits pointers whose origin is deleted. The pointers that arrive during a read share the
+     * next ones.
+     */
     Source<Loaded, NotUsed> load(Source<Pointer, NotUsed> pointers) {
         return pointers.batchWeighted(
                         MAX_WAITING_BYTES,
@@ -79,7 +85,9 @@ record EventLoader(AsyncStore store, JournalKeys keys, Serialization serializati
         int ops = pointers.get(0).ops();
         for (int i = 1; i < pointers.size(); i++) {
             if (pointers.get(i).origin.modRevision()
-                    != pointers.get(i - 1).origin.modRevision()) revisions++;
+                    != pointers.get(i - 1).origin.modRevision()) {
+                revisions++;
+            }
             ops += pointers.get(i).ops();
             if (revisions > MAX_REVISIONS || ops > EventBatch.MAX_OPS) {
                 reads.add(pointers.subList(start, i));
@@ -93,10 +101,11 @@ record EventLoader(AsyncStore store, JournalKeys keys, Serialization serializati
     }
 
     CompletionStage<List<Loaded>> read(List<Pointer> pointers) {
-        if (pointers.stream().allMatch(Pointer::isLoaded))
+        if (pointers.stream().allMatch(Pointer::isLoaded)) {
             return completedStage(pointers.stream()
                     .map(pointer -> new Loaded(pointer, List.of(pointer.origin), 0))
                     .toList());
+        }
         var unchanged = new ArrayList<Condition>();
         var gets = new ArrayList<Op>();
         for (var pointer : pointers) {
@@ -132,15 +141,19 @@ record EventLoader(AsyncStore store, JournalKeys keys, Serialization serializati
                         .toList());
     }
 
-    /** Deserializes the events that are not deleted. It throws what the serializer throws, which can be a checked exception. */
+    /**
+     * Deserializes the events that are not deleted. It throws what the serializer throws, which can be a checked
+     * exception.
+     */
     List<PersistentRepr> events(Loaded loaded) {
         var events = new ArrayList<PersistentRepr>();
         for (var stored : loaded.writes) {
             var write = serialization
                     .deserialize(stored.value().toByteArray(), AtomicWrite.class)
                     .get();
-            for (var event : CollectionConverters.asJava(write.payload()))
+            for (var event : CollectionConverters.asJava(write.payload())) {
                 if (event.sequenceNr() > loaded.deletedTo) events.add(event);
+            }
         }
         return events;
     }

@@ -71,8 +71,9 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
                 var write = serialization
                         .deserialize(stored.value().toByteArray(), AtomicWrite.class)
                         .get();
-                for (var event : CollectionConverters.asJava(write.payload()))
+                for (var event : CollectionConverters.asJava(write.payload())) {
                     if (event.sequenceNr() >= from && event.sequenceNr() <= range.to) events.add(event);
+                }
                 bytes += stored.value().length();
                 next = write.highestSequenceNr() + 1;
                 if (next > range.to) break;

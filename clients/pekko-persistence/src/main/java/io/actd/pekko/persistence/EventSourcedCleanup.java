@@ -26,8 +26,8 @@ public final class EventSourcedCleanup {
 
     /**
      * Deletes every key of a persistence ID: its events, their tags, its highest sequence number, its snapshots and its
-     * durable state. The events and snapshots disappear in one transaction. An entity that is replaying its events
-     * at that moment fails to recover.
+     * durable state. The events and snapshots disappear in one transaction. An entity that is replaying its events at
+     * that moment fails to recover.
      *
      * <p>If the entity is running, its next write fails. An entity that starts later is empty, and its first event has
      * the sequence number 1.

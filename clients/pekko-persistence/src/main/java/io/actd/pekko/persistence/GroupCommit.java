@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Commits the concurrent writes of different persistence IDs in one request. Each write is a nested transaction with its
- * own conditions, so a conflict fails only that write. Thread-safe.
+ * Commits the concurrent writes of different persistence IDs in one request. Each write is a nested transaction with
+ * its own conditions, so a conflict fails only that write. Thread-safe.
  *
  * <p>A write waits only while other requests are in flight, and no more writes wait than fit in one request.
  */

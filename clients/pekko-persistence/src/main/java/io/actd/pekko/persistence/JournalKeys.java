@@ -70,7 +70,9 @@ record JournalKeys(String prefix) {
         return new Numbered(journal(id, "event/"));
     }
 
-    /** A range that includes the events of all entities of a type. IDs without a type can be anywhere in the journal. */
+    /**
+     * A range that includes the events of all entities of a type. IDs without a type can be anywhere in the journal.
+     */
     Keys entitiesOf(String entityType) {
         return Keys.prefix(prefix + "journal/" + (entityType.isEmpty() ? "" : entityType + "|"));
     }

@@ -77,21 +77,23 @@ public final class JournalMigration {
      * @throws com.typesafe.config.ConfigException if a plugin is not configured
      */
     public JournalMigration(ActorSystem system, Plugins source, Plugins target) {
-        if (source.journal.equals(target.journal) || source.readJournal.equals(target.readJournal))
+        if (source.journal.equals(target.journal) || source.readJournal.equals(target.readJournal)) {
             throw new IllegalArgumentException("source and target need different journals and read journals");
+        }
         this.system = system;
         this.source = new MigrationEndpoint(system, source);
         this.target = new MigrationEndpoint(system, target);
     }
 
     /**
-     * Copies what the target lacks, and blocks until everything is verified. After a failure, call it again to continue.
+     * Copies what the target lacks, and blocks until everything is verified. After a failure, call it again to
+     * continue.
      *
      * @param tags all tags to keep, because Pekko has no query that lists them
      * @param moreIds persistence IDs that the source's read journal may not list, such as those with only snapshots
      * @param onProgress called after each entity, on the calling thread
-     * @throws IllegalStateException if an entity cannot be copied, or if the target differs from the source; the message
-     *     names the entity or the tag
+     * @throws IllegalStateException if an entity cannot be copied, or if the target differs from the source; the
+     *     message names the entity or the tag
      * @throws CompletionException if the query for the IDs or for a tag fails
      */
     public Report run(Set<String> tags, Set<String> moreIds, Consumer<Progress> onProgress) {
@@ -162,9 +164,10 @@ public final class JournalMigration {
                     return event.offset();
                 })
                 .runWith(Sink.<Offset>lastOption(), system));
-        if (!found.equals(expected))
+        if (!found.equals(expected)) {
             throw new IllegalStateException("source and target differ in the tag " + tag + ", with " + expected.size()
                     + " and " + found.size() + " events");
+        }
         return last;
     }
 }

@@ -69,8 +69,9 @@ record KeyFeed(Store store) {
     }
 
     /**
-     * {@link #current(Op.Get, Predicate)}, followed by the later puts, which always have their values. If the watch falls
-     * behind a compaction, the range is scanned again. A transaction must write the wanted keys in ascending order.
+     * {@link #current(Op.Get, Predicate)}, followed by the later puts, which always have their values. If the watch
+     * falls behind a compaction, the range is scanned again. A transaction must write the wanted keys in ascending
+     * order.
      */
     Source<KeyValue, NotUsed> live(Op.Get range, Predicate<KeyValue> wanted) {
         return Source.lazySource(() -> {
@@ -104,8 +105,8 @@ record KeyFeed(Store store) {
     }
 
     /**
-     * One element: the wanted keys that were last written up to the revision of the first page. Each page is read
-     * at the latest revision, so a compaction cannot fail the scan.
+     * One element: the wanted keys that were last written up to the revision of the first page. Each page is read at
+     * the latest revision, so a compaction cannot fail the scan.
      */
     private Source<Result.GetResult, NotUsed> scan(Op.Get range, Predicate<KeyValue> wanted) {
         return Source.lazyCompletionStage(() -> page(range, PAGE_SIZE)

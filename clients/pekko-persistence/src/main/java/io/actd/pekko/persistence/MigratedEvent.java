@@ -5,8 +5,8 @@ import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.query.EventEnvelope;
 
 /**
- * What {@link JournalMigration} persists to {@link ActdJournal}, so that an event keeps its sequence number, its time and
- * its metadata.
+ * What {@link JournalMigration} persists to {@link ActdJournal}, so that an event keeps its sequence number, its time
+ * and its metadata.
  *
  * @param payload the result of the journal's event adapter, with the tags
  * @param previous the sequence number at which the journal must end before this event

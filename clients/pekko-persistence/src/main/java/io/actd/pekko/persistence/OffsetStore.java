@@ -20,13 +20,13 @@ import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.Offset;
 
 /**
- * The stored offset of one worker of a projection. A commit requires that nobody else has changed an offset for the worker's events,
- * which fences a second instance. Commits block, and must not overlap.
+ * The stored offset of one worker of a projection. A commit requires that nobody else has changed an offset for the
+ * worker's events, which fences a second instance. Commits block, and must not overlap.
  *
- * <p>The offset of a range of slices means that all events of the range up to it are processed. That stays true when the number of
- * workers changes, so the offsets of earlier ranges remain. The offset of a slice is the highest of the ranges that contain it. For
- * example, after 0–255 has reached 90 and 256–511 has reached 70, a worker for 0–511 starts after 70, and drops the events of
- * 0–255 up to 90.
+ * <p>The offset of a range of slices means that all events of the range up to it are processed. That stays true when
+ * the number of workers changes, so the offsets of earlier ranges remain. The offset of a slice is the highest of the
+ * ranges that contain it. For example, after 0–255 has reached 90 and 256–511 has reached 70, a worker for 0–511 starts
+ * after 70, and drops the events of 0–255 up to 90.
  */
 final class OffsetStore {
     private final ActdStore shared;
@@ -43,7 +43,10 @@ final class OffsetStore {
     /** The revision up to which this worker knows the overlapping offsets. */
     private long revision;
 
-    /** Holds while the worker's own offset is unchanged, or before its first commit, an inherited one. A reset deletes both. */
+    /**
+     * Holds while the worker's own offset is unchanged, or before its first commit, an inherited one. A reset deletes
+     * both.
+     */
     private Condition unchanged;
 
     /** @param stored all keys under the prefix */
@@ -64,8 +67,9 @@ final class OffsetStore {
             this.start = own.map(OffsetStore::parse);
         } else {
             this.overlapping = range.get().overlapping(prefix);
-            for (int slice = range.get().min(); slice <= range.get().max(); slice++)
+            for (int slice = range.get().min(); slice <= range.get().max(); slice++) {
                 slices.put(slice, SliceOffset.START);
+            }
             for (var offset : stored.keyValues()) inherit(prefix, range.get(), offset);
             this.start = Optional.of(Collections.min(slices.values()));
         }
@@ -73,14 +77,14 @@ final class OffsetStore {
 
     private void inherit(String prefix, SliceRange own, KeyValue stored) {
         var range = SliceRange.parse(stored.key().toString().substring(prefix.length()))
-                .orElseThrow(
-                        () -> new IllegalStateException(
-                                "the offset in " + stored.key()
-                                        + " is not that of a range of slices, so events would be processed again; reset the projection, or give it another name"));
+                .orElseThrow(() -> new IllegalStateException("the offset in " + stored.key()
+                        + " is not that of a range of slices, so events would be processed"
+                        + " again; reset the projection, or give it another name"));
         if (range.max() < own.min() || range.min() > own.max()) return;
         var offset = SliceOffset.of(parse(stored));
-        for (int slice = range.min(); slice <= range.max(); slice++)
+        for (int slice = range.min(); slice <= range.max(); slice++) {
             slices.computeIfPresent(slice, (same, highest) -> offset.isAfter(highest) ? offset : highest);
+        }
         unchanged = Keys.key(stored.key()).hasModRevision(stored.modRevision());
     }
 

@@ -95,8 +95,9 @@ record Payload(
     static Payload of(Bytes bytes) {
         try (var in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))) {
             byte formatVersion = in.readByte();
-            if (formatVersion > FORMAT_VERSION_WITH_METADATA)
+            if (formatVersion > FORMAT_VERSION_WITH_METADATA) {
                 throw new IOException("written by a newer version, layout " + formatVersion);
+            }
             var metadata =
                     formatVersion == FORMAT_VERSION_WITH_METADATA ? of(Bytes.of(in.readNBytes(in.readInt()))) : null;
             long revision = formatVersion >= 2 ? in.readLong() : 0;

@@ -14,8 +14,9 @@ record ProjectionKeys(String prefix, String name) {
     }
 
     static void checkName(String name) {
-        if (name.contains("/"))
+        if (name.contains("/")) {
             throw new IllegalArgumentException("the name of a projection must not contain a slash: " + name);
+        }
     }
 
     String offsetPrefix() {

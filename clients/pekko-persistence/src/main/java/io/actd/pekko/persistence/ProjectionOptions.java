@@ -29,7 +29,10 @@ public final class ProjectionOptions<E> {
         return new ProjectionOptions<>(strategy, observer);
     }
 
-    /** Sets an observer. Its {@code offsetProgress} gets the last envelope of each commit. If it throws, the projection restarts. */
+    /**
+     * Sets an observer. Its {@code offsetProgress} gets the last envelope of each commit. If it throws, the projection
+     * restarts.
+     */
     public ProjectionOptions<E> withStatusObserver(StatusObserver<E> statusObserver) {
         return new ProjectionOptions<>(recovery, statusObserver);
     }

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
  * What a worker of a projection has last reported.
  *
  * @param state whether it processes envelopes
- * @param lag the age of the envelope that it is at, in whole seconds; zero if it is idle. It also grows while the worker fails.
+ * @param lag the age of the envelope that it is at, in whole seconds; zero if it is idle. It also grows while the
+ *     worker fails.
  * @param error the failure that it retries or restarts for; empty if there is none
  */
 public record ProjectionStatus(State state, Duration lag, String error) {
@@ -26,8 +27,9 @@ public record ProjectionStatus(State state, Duration lag, String error) {
 
     static ProjectionStatus parse(KeyValue stored) {
         var fields = TEXT.matcher(stored.asString());
-        if (!fields.matches())
+        if (!fields.matches()) {
             throw new IllegalStateException(stored.key() + " does not hold the status of a projection");
+        }
         return new ProjectionStatus(
                 State.valueOf(fields.group(1)), Duration.ofSeconds(Long.parseLong(fields.group(2))), fields.group(3));
     }

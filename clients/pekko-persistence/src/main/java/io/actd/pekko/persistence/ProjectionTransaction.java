@@ -16,12 +16,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads and writes of an {@link ActdProjection.Handler}. The writes are committed with the offset, and only if no key
- * has changed since it was read here. Otherwise, the handler is called again with a new transaction.
+ * The reads and writes of an {@link ActdProjection.Handler}. The writes are committed with the offset, and only if no
+ * key has changed since it was read here. Otherwise, the handler is called again with a new transaction.
  *
  * <p>Keys are used as they are, without {@code actd.prefix}. With the store's default limits, one envelope can read 127
- * keys, and write 127 keys of 1.5 MiB in total. A projection by slices can read 116 keys.
- * An instance is not thread-safe, and is valid only during the handler's call.
+ * keys, and write 127 keys of 1.5 MiB in total. A projection by slices can read 116 keys. An instance is not
+ * thread-safe, and is valid only during the handler's call.
  */
 public final class ProjectionTransaction {
     /** No further envelope joins a transaction of this size, which leaves room below the store's default limits. */
@@ -52,8 +52,8 @@ public final class ProjectionTransaction {
     }
 
     /**
-     * Reads a key, and sees the earlier writes of this transaction. The first read of a key blocks until the store responds,
-     * unless the worker remembers the value from an earlier transaction.
+     * Reads a key, and sees the earlier writes of this transaction. The first read of a key blocks until the store
+     * responds, unless the worker remembers the value from an earlier transaction.
      *
      * @throws StoreException if the read fails
      */
@@ -139,9 +139,11 @@ public final class ProjectionTransaction {
         }
         if (!result.succeeded()) return false;
         writes.forEach((key, write) -> {
-            if (reads.containsKey(key) && write instanceof Op.Put put)
+            if (reads.containsKey(key) && write instanceof Op.Put put) {
                 cache.put(key, new ResultCache.Value(put.value(), result.revision()));
-            else cache.remove(key);
+            } else {
+                cache.remove(key);
+            }
         });
         return true;
     }

@@ -31,8 +31,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actors of one worker of a projection. The parent owns the {@link StatusReporter}. Its child runs the stream from the source to an
- * {@link EnvelopeProcessor}, and restarts from the stored offset after any failure.
+ * The actors of one worker of a projection. The parent owns the {@link StatusReporter}. Its child runs the stream from
+ * the source to an {@link EnvelopeProcessor}, and restarts from the stored offset after any failure.
  */
 final class ProjectionWorker<E> {
     private static final long MAX_WAITING_ENVELOPES = 1000;
@@ -120,10 +120,12 @@ final class ProjectionWorker<E> {
 
     private Source<Done, ?> pauses(EnvelopeProcessor<E> processor) {
         return WatchSource.events(store, Keys.key(keys.paused())).map(event -> {
-            if (event instanceof WatchEvent.Snapshot snapshot)
+            if (event instanceof WatchEvent.Snapshot snapshot) {
                 processor.onPaused(!snapshot.keyValues().isEmpty());
-            if (event instanceof WatchEvent.Changed changed)
+            }
+            if (event instanceof WatchEvent.Changed changed) {
                 processor.onPaused(!changed.changes().get(0).deleted());
+            }
             return Done.getInstance();
         });
     }

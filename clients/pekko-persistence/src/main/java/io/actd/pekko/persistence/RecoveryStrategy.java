@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.apache.pekko.projection.HandlerRecoveryStrategy;
 
 /**
- * What a projection does if its handler fails. These are the strategies of Pekko's {@code HandlerRecoveryStrategy}, whose
- * properties are internal to Pekko.
+ * What a projection does if its handler fails. These are the strategies of Pekko's {@code HandlerRecoveryStrategy},
+ * whose properties are internal to Pekko.
  *
  * @param retries how many more times the handler is called for the envelope
  * @param delay the time before each retry
@@ -16,9 +16,10 @@ import org.apache.pekko.projection.HandlerRecoveryStrategy;
 public record RecoveryStrategy(int retries, Duration delay, boolean skips) {
     /** Rejects negative values with an {@link IllegalArgumentException}. */
     public RecoveryStrategy {
-        if (retries < 0 || delay.isNegative())
+        if (retries < 0 || delay.isNegative()) {
             throw new IllegalArgumentException(
                     "the retries and their delay must not be negative: " + retries + ", " + delay);
+        }
     }
 
     /** Restarts the projection at the envelope. */

@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that a worker's last transactions have read or written, which saves a request for each read. A value can be stale, but
- * the transaction that uses it then fails its condition. The size is bounded in bytes.
+ * The values that a worker's last transactions have read or written, which saves a request for each read. A value can
+ * be stale, but the transaction that uses it then fails its condition. The size is bounded in bytes.
  */
 final class ResultCache {
     private static final long MAX_BYTES = 4 << 20;

@@ -11,7 +11,9 @@ import org.apache.pekko.stream.scaladsl.Source;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** {@link StateStore} with Pekko's interface for Scala. {@code DurableStateBehavior} uses it also for actors in Java. */
+/**
+ * {@link StateStore} with Pekko's interface for Scala. {@code DurableStateBehavior} uses it also for actors in Java.
+ */
 record ScalaStateStore(StateStore store) implements DurableStateUpdateStore<Object>, DurableStateStoreQuery<Object> {
     @Override
     public Future<GetObjectResult<Object>> getObject(String id) {

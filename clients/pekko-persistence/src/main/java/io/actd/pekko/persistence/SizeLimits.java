@@ -19,8 +19,8 @@ final class SizeLimits {
     private SizeLimits() {}
 
     /**
-     * Reads a page that has at most {@link #MAX_PAGE_BYTES}, or a single key. etcd's API limits only the number of keys,
-     * so the client refuses a larger response and asks for fewer.
+     * Reads a page that has at most {@link #MAX_PAGE_BYTES}, or a single key. etcd's API limits only the number of
+     * keys, so the client refuses a larger response and asks for fewer.
      *
      * @param read makes the transaction that reads a given number of keys
      */
@@ -39,11 +39,12 @@ final class SizeLimits {
     /** Returns the exception to throw for a failed write. It names the limit if the request was too large. */
     static RuntimeException explain(Throwable failure, String what, long bytes) {
         if (failure instanceof StoreException
-                && TOO_LARGE.matcher(String.valueOf(failure.getMessage())).find())
+                && TOO_LARGE.matcher(String.valueOf(failure.getMessage())).find()) {
             return new IllegalArgumentException(
                     "cannot store " + what + ": " + bytes
                             + " bytes exceed the server's --max-request-bytes (1.5 MiB by default)",
                     failure);
+        }
         return failure instanceof RuntimeException unchecked ? unchecked : new CompletionException(failure);
     }
 }

@@ -10,11 +10,12 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offset of an event in a query by slices. It names the event, so it means the same for every range of slices, and stays
- * valid when events are deleted. Offsets are ordered by revision, then by persistence ID, and then by sequence number.
+ * The offset of an event in a query by slices. It names the event, so it means the same for every range of slices, and
+ * stays valid when events are deleted. Offsets are ordered by revision, then by persistence ID, and then by sequence
+ * number.
  *
- * <p>The text form is {@code REVISION:SEQUENCE_NUMBER:PERSISTENCE_ID}, such as {@code 42:7:cart|1}. If an event adapter splits the
- * event, the offset of the part that has two more after it is {@code 42:7-2:cart|1}.
+ * <p>The text form is {@code REVISION:SEQUENCE_NUMBER:PERSISTENCE_ID}, such as {@code 42:7:cart|1}. If an event adapter
+ * splits the event, the offset of the part that has two more after it is {@code 42:7-2:cart|1}.
  */
 public final class SliceOffset extends Offset implements Comparable<SliceOffset> {
     /** It precedes the offsets of all events. */
@@ -45,8 +46,9 @@ public final class SliceOffset extends Offset implements Comparable<SliceOffset>
      */
     public static SliceOffset parse(String text) {
         var fields = TEXT.matcher(text);
-        if (!fields.matches())
+        if (!fields.matches()) {
             throw new IllegalArgumentException("expected REVISION:SEQUENCE_NUMBER:PERSISTENCE_ID, not " + text);
+        }
         var laterParts = fields.group(3);
         return new SliceOffset(
                 Long.parseLong(fields.group(1)),
@@ -84,9 +86,10 @@ public final class SliceOffset extends Offset implements Comparable<SliceOffset>
 
     /** Projections of two entity types that share a name would otherwise skip each other's events. */
     void checkEntityType(String expected) {
-        if (revision > 0 && !entityType().equals(expected))
+        if (revision > 0 && !entityType().equals(expected)) {
             throw new IllegalArgumentException("the offset " + this + " is not of the entity type " + expected
                     + "; each entity type needs its own projection name");
+        }
     }
 
     boolean isAfter(SliceOffset other) {
@@ -113,7 +116,10 @@ public final class SliceOffset extends Offset implements Comparable<SliceOffset>
         return revision + ":" + sequenceNr + (laterParts == 0 ? "" : "-" + laterParts) + ":" + persistenceId;
     }
 
-    /** Serializes the text form, for offset stores that use Pekko's serialization. It is bound in {@code reference.conf}. */
+    /**
+     * Serializes the text form, for offset stores that use Pekko's serialization. It is bound in
+     * {@code reference.conf}.
+     */
     public static final class Serializer extends SerializerWithStringManifest {
         /** The letters "actd" in ASCII. */
         private static final int IDENTIFIER = 0x61637464;

@@ -18,8 +18,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import scala.Option;
 
 /**
- * The queries by slice. They need no index, and so cost the writers nothing: the keys of one entity type are adjacent, and the key of
- * an atomic write is written once, so its revision is that of its commit. A query scans those keys without their values.
+ * The queries by slice. They need no index, and so cost the writers nothing: the keys of one entity type are adjacent,
+ * and the key of an atomic write is written once, so its revision is that of its commit. A query scans those keys
+ * without their values.
  *
  * @param adapter applies the journal's event adapters
  */
@@ -59,9 +60,10 @@ record SliceQueries(
     }
 
     private Predicate<KeyValue> wanted(String entityType, int minSlice, int maxSlice, SliceOffset after) {
-        if (minSlice < 0 || minSlice > maxSlice || maxSlice >= persistence.numberOfSlices())
+        if (minSlice < 0 || minSlice > maxSlice || maxSlice >= persistence.numberOfSlices()) {
             throw new IllegalArgumentException("expected a range of the slices 0 to "
                     + (persistence.numberOfSlices() - 1) + ", not " + minSlice + " to " + maxSlice);
+        }
         after.checkEntityType(entityType);
         return stored -> {
             if (stored.modRevision() < after.revision()) return false;

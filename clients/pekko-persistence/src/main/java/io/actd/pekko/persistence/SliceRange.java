@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
 import org.apache.pekko.projection.BySlicesSourceProvider;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 
-/** One of the ranges of {@code sliceRanges}, with inclusive bounds. Two such ranges are disjoint, or one contains the other. */
+/**
+ * One of the ranges of {@code sliceRanges}, with inclusive bounds. Two such ranges are disjoint, or one contains the
+ * other.
+ */
 record SliceRange(int min, int max) {
     /** Pekko's number of slices is not configurable. */
     private static final int SLICES = 1024;
@@ -19,8 +22,9 @@ record SliceRange(int min, int max) {
 
     SliceRange {
         int size = max - min + 1;
-        if (min < 0 || max >= SLICES || size <= 0 || SLICES % size != 0 || min % size != 0)
+        if (min < 0 || max >= SLICES || size <= 0 || SLICES % size != 0 || min % size != 0) {
             throw new IllegalArgumentException("the slices " + min + " to " + max + " are not a result of sliceRanges");
+        }
     }
 
     /** The range of a source; empty if it is not a query by slices. */
@@ -41,7 +45,10 @@ record SliceRange(int min, int max) {
         return String.format(Locale.ROOT, "slices-%04d-%04d", min, max);
     }
 
-    /** The keys of all ranges that share a slice with this one: those that begin in it, and up to ten that begin before it. */
+    /**
+     * The keys of all ranges that share a slice with this one: those that begin in it, and up to ten that begin before
+     * it.
+     */
     List<Keys> overlapping(String prefix) {
         var keys = new ArrayList<Keys>();
         keys.add(Keys.range(firstKey(prefix, min), firstKey(prefix, max + 1)));

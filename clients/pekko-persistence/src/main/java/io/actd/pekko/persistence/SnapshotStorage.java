@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores serialized snapshots of any size. A small one is the value of its key. A large one is first written in chunks,
- * and becomes visible when its key gets a {@link Reference} to them. The chunks of a save are always deleted together, so
- * all of them exist if the first does.
+ * and becomes visible when its key gets a {@link Reference} to them. The chunks of a save are always deleted together,
+ * so all of them exist if the first does.
  */
 record SnapshotStorage(ActdStore shared, JournalKeys keys) {
     /** Leaves room for the keys within the default of {@code --max-request-bytes}. */
@@ -96,8 +96,8 @@ record SnapshotStorage(ActdStore shared, JournalKeys keys) {
     }
 
     /**
-     * A concurrent save at the same sequence number deletes the chunks of this one, which then counts as replaced. If it
-     * failed instead, Pekko would delete the snapshot of the successful save.
+     * A concurrent save at the same sequence number deletes the chunks of this one, which then counts as replaced. If
+     * it failed instead, Pekko would delete the snapshot of the successful save.
      */
     private CompletionStage<@Nullable Void> failUnlessSavedAfter(long revision, Bytes key, Throwable failure) {
         return store().get(Op.get(Keys.key(key)).keysOnly()).thenCompose(found -> {
@@ -120,9 +120,10 @@ record SnapshotStorage(ActdStore shared, JournalKeys keys) {
     private static CompletionStage<@Nullable Void> commit(
             String id, Transaction<CompletionStage<Result.TxnResult>> txn, Op.Put put) {
         return txn.then(put).commit().handle((done, failure) -> {
-            if (failure != null)
+            if (failure != null) {
                 throw SizeLimits.explain(
                         failure, "a snapshot of " + id, put.value().length());
+            }
             if (done.succeeded()) return null;
             throw new ConcurrentModificationException(
                     "a snapshot of " + id + " or its events were removed while it was being saved");
@@ -144,8 +145,9 @@ record SnapshotStorage(ActdStore shared, JournalKeys keys) {
         return read.commit().thenCompose(found -> {
             if (!found.succeeded()) return completedStage(Optional.empty());
             var chunk = found.getResult(0).first().map(KeyValue::value).orElse(Bytes.EMPTY);
-            if (chunk.length() != Math.min(CHUNK_BYTES, value.length - from))
+            if (chunk.length() != Math.min(CHUNK_BYTES, value.length - from)) {
                 throw new IllegalStateException("a chunk of a snapshot is missing or damaged: " + key);
+            }
             System.arraycopy(chunk.toByteArray(), 0, value, from, chunk.length());
             return readChunks(snapshot, chunks, value, from + chunk.length());
         });

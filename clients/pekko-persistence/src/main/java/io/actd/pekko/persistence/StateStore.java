@@ -27,9 +27,9 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Durable state. Each id has one key, which only {@link #deleteKeys} deletes, so its version in the store is Pekko's revision of the state.
- * Offsets of changes are revisions of the store. If a state changes several times before a reader gets to it, the reader sees
- * only the newest value.
+ * Durable state. Each id has one key, which only {@link #deleteKeys} deletes, so its version in the store is Pekko's
+ * revision of the state. Offsets of changes are revisions of the store. If a state changes several times before a
+ * reader gets to it, the reader sees only the newest value.
  */
 final class StateStore implements DurableStateUpdateStore<Object>, DurableStateStoreQuery<Object> {
     private static final char SEPARATOR = '\0';
@@ -131,16 +131,18 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
                 .then(Op.put(key.from(), value))
                 .otherwise(Op.get(key));
         if (!payload.tag().isEmpty()) txn = txn.then(Op.put(tags + payload.tag() + SEPARATOR + id, ""));
-        if (!oldTag.isEmpty() && !oldTag.equals(payload.tag()))
+        if (!oldTag.isEmpty() && !oldTag.equals(payload.tag())) {
             txn = txn.then(Op.delete(tags + oldTag + SEPARATOR + id));
+        }
         // The condition of a first write holds again once the key is deleted, so it must not be executed twice.
         if (modRevision > 0) txn = txn.idempotent();
         return txn.commit().handle((done, failure) -> {
             if (failure != null) throw SizeLimits.explain(failure, "the state of " + id, value.length());
             // The key already has this value if the first response was lost.
             if (done.succeeded()
-                    || done.getResult(0).first().map(KeyValue::value).equals(Optional.of(value)))
+                    || done.getResult(0).first().map(KeyValue::value).equals(Optional.of(value))) {
                 return Done.getInstance();
+            }
             throw new ConcurrentModificationException("another writer has changed " + id);
         });
     }

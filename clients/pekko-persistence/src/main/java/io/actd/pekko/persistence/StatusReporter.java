@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the status of a worker through JMX, and in a key that ends with the worker's session. It outlives the worker's restarts.
- * An unchanged status is not written again, so an idle projection creates no revisions. Thread-safe.
+ * Publishes the status of a worker through JMX, and in a key that ends with the worker's session. It outlives the
+ * worker's restarts. An unchanged status is not written again, so an idle projection creates no revisions. Thread-safe.
  */
 final class StatusReporter implements ProjectionMXBean {
     /** A worker that catches up also waits for its source, so it counts as idle only after this time. */
@@ -36,7 +36,10 @@ final class StatusReporter implements ProjectionMXBean {
     private String error = "";
     private long skipped;
 
-    /** When the current or last envelope was created, or the idle worker failed, in epoch milliseconds; 0 if that is unknown. */
+    /**
+     * When the current or last envelope was created, or the idle worker failed, in epoch milliseconds; 0 if that is
+     * unknown.
+     */
     private long createdMillis;
 
     /** When the worker ran out of envelopes, in epoch milliseconds; 0 while it has some. */
@@ -133,7 +136,9 @@ final class StatusReporter implements ProjectionMXBean {
         unansweredMillis = 0;
     }
 
-    /** Starts to write the status if it has changed or its session is lost. After a failure, the next call tries again. */
+    /**
+     * Starts to write the status if it has changed or its session is lost. After a failure, the next call tries again.
+     */
     synchronized void publish() {
         if (closed) return;
         probe();

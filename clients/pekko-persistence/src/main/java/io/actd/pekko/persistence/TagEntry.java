@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An entry of a tag's index: the events with that tag that one transaction wrote for one persistence ID.
- * The value is {@code 7,9}, or {@code 2:7,9} if the position is not 0. Entries are never updated, so the
- * revision of an entry is that of its events.
+ * An entry of a tag's index: the events with that tag that one transaction wrote for one persistence ID. The value is
+ * {@code 7,9}, or {@code 2:7,9} if the position is not 0. Entries are never updated, so the revision of an entry is
+ * that of its events.
  *
  * @param last the sequence number of the transaction's last event, with or without the tag
  * @param position the number of positions in this revision that belong to other persistence IDs and come first

@@ -172,12 +172,14 @@ class CleanupIT {
         assertEquals("untagged", join(byId.pull()).orElseThrow().event());
         write(Ledger.of(system, "p"), "old", "t");
         var byTag = queries.eventsByTag("t", Offset.noOffset()).runWith(Sink.queue(), system);
-        for (var stream : List.of(byId, byTag))
+        for (var stream : List.of(byId, byTag)) {
             assertEquals("old", join(stream.pull()).orElseThrow().event());
+        }
         deleteAll("p");
         write(Ledger.of(system, "p"), "new", "t");
-        for (var stream : List.of(byId, byTag))
+        for (var stream : List.of(byId, byTag)) {
             assertEquals("new", join(stream.pull()).orElseThrow().event());
+        }
     }
 
     @Test

@@ -32,9 +32,10 @@ final class Postgres implements AutoCloseable {
                     .orElseGet(() -> Assumptions.abort("only the client of PostgreSQL is installed"));
         }
         this.dir = dir;
-        if (IS_ROOT)
+        if (IS_ROOT) {
             Files.setOwner(
                     dir, dir.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+        }
         run("initdb", "-U", "test", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync");
         run("pg_ctl", "-w", "start", "-o", "-h 127.0.0.1 -k '' -c fsync=off -p " + port);
     }

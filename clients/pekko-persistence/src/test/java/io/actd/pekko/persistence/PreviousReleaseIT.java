@@ -37,7 +37,10 @@ import org.junit.jupiter.api.Test;
 class PreviousReleaseIT {
     private static ActorSystem system;
 
-    /** Each line has a mod revision, and a key and its value in base64. The revisions are kept, because offsets refer to them. */
+    /**
+     * Each line has a mod revision, and a key and its value in base64. The revisions are kept, because offsets refer to
+     * them.
+     */
     @BeforeAll
     static void open(ActdCluster cluster, Store store) throws IOException {
         var lines = Resources.readLines(
@@ -46,8 +49,9 @@ class PreviousReleaseIT {
             var transaction = store.when().then(Op.put("other", ""));
             for (var line : lines) {
                 var fields = line.split(",", -1);
-                if (Long.parseLong(fields[0]) == revision)
+                if (Long.parseLong(fields[0]) == revision) {
                     transaction = transaction.then(Op.put(decode(fields[1]), decode(fields[2])));
+                }
             }
             assertEquals(revision, transaction.commit().revision());
         }

@@ -354,7 +354,9 @@ class ProjectionIT {
     @Test
     void handlerThrowsAfterManyReads_previousEnvelopeIsCommitted() throws Exception {
         assertRottenIsSkipped((transaction, sale) -> {
-            if (!sale.event().equals("plum")) for (int i = 0; i < 65; i++) transaction.get(sale.event() + i);
+            if (!sale.event().equals("plum")) {
+                for (int i = 0; i < 65; i++) transaction.get(sale.event() + i);
+            }
             countUnlessRotten(transaction, sale);
         });
     }
@@ -373,8 +375,9 @@ class ProjectionIT {
     @Test
     void rememberedValueIsStale_isNeitherCommittedNorAReasonToSkip() throws Exception {
         Handler<EventEnvelope<String>> handler = (transaction, sale) -> {
-            if (sale.event().equals("fig") && transaction.get("sold/fig").equals(Optional.of(Bytes.of(1))))
+            if (sale.event().equals("fig") && transaction.get("sold/fig").equals(Optional.of(Bytes.of(1)))) {
                 throw new IllegalStateException("sold out");
+            }
             count(transaction, sale);
         };
         spawn(ActdProjection.exactlyOnce(ID, source(), handler, recovering(RecoveryStrategy.skip())));

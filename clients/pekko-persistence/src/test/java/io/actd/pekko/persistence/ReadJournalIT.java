@@ -71,11 +71,12 @@ class ReadJournalIT {
     public record Deleter(ExtendedActorSystem system) implements ReadEventAdapter {
         @Override
         public EventSeq fromJournal(Object event, String manifest) {
-            if (event.equals(1L))
+            if (event.equals(1L)) {
                 new EventSourcedCleanup(system)
                         .deleteAll("p")
                         .toCompletableFuture()
                         .join();
+            }
             return EventSeq.empty();
         }
     }
@@ -209,13 +210,15 @@ class ReadJournalIT {
                 follow(queries.eventsByTag("t", Offset.noOffset())),
                 follow(queries.eventsByPersistenceId("p", 0, END)));
         for (var stream : streams) assertEquals(Optional.of("e0"), next(stream));
-        for (var event : expected.subList(1, 150))
+        for (var event : expected.subList(1, 150)) {
             ledger.tell(new Ledger.Write(List.of(tagged(event, "t"))), ActorRef.noSender());
+        }
 
         assertEquals(
                 expected, events(queries.eventsByTag("t", Offset.noOffset()).take(150)));
-        for (var stream : streams)
+        for (var stream : streams) {
             for (var event : expected.subList(1, 150)) assertEquals(Optional.of(event), next(stream));
+        }
         assertEquals(expected, events(queries.currentEventsByPersistenceId("p", 0, END)));
     }
 
@@ -307,8 +310,9 @@ class ReadJournalIT {
     void tooManyTagsOrSeparatorInTag_rejectsOnlyThatEvent() throws Exception {
         var ledger = Ledger.of(system, "p");
         var tooMany = IntStream.range(0, 125).mapToObj(i -> "t" + i).toArray(String[]::new);
-        for (var event : List.of(tagged("a", tooMany), tagged("b", "t0\0p")))
+        for (var event : List.of(tagged("a", tooMany), tagged("b", "t0\0p"))) {
             ledger.tell(new Ledger.Write(List.of(event)), ActorRef.noSender());
+        }
         write(ledger, tagged("c", "t0"));
         assertEquals(List.of("rejected", "rejected", "c"), Ledger.ask(ledger, Ledger.Ask.EVENTS));
         assertEquals(List.of("c"), byTag("t0"));
@@ -488,11 +492,12 @@ class ReadJournalIT {
 
         var serialization = SerializationExtension.get(system);
         for (int i = 0; i < all.size(); i++) {
-            if (i < 20)
+            if (i < 20) {
                 new EventSourcedCleanup(system)
                         .deleteAll(all.get(i).persistenceId())
                         .toCompletableFuture()
                         .join();
+            }
             var bytes = serialization.serialize(all.get(i).offset()).get();
             var offset = serialization.deserialize(bytes, SliceOffset.class).get();
             assertEquals(all.subList(i + 1, all.size()), all(queries.currentEventsBySlices("cart", 0, 1023, offset)));

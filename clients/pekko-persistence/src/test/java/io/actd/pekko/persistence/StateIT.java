@@ -130,8 +130,9 @@ class StateIT {
         var changes = store.currentChanges("many", Offset.noOffset()).runWith(Sink.queue(), system);
         get(changes.pull());
         get(store.upsertObject("many49", 2, "new", "many"));
-        for (int i = 1; i < 50; i++)
+        for (int i = 1; i < 50; i++) {
             assertEquals("many" + i + " 1 old", text(get(changes.pull()).orElseThrow()));
+        }
     }
 
     @Test

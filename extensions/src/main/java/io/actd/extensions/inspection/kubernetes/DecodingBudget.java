@@ -11,7 +11,10 @@ final class DecodingBudget {
 
     private static final int MAX_DEPTH = 100;
 
-    /** Only whole steps are reserved, so an ordinary object never waits for memory. The number of threads bounds the remainders. */
+    /**
+     * Only whole steps are reserved, so an ordinary object never waits for memory. The number of threads bounds the
+     * remainders.
+     */
     private static final int STEP_BYTES = 256 << 10;
 
     /** The value is too large or too deep. */

@@ -70,8 +70,9 @@ record JsonReader(JsonParser parser, DecodingBudget budget) {
      */
     private Number number() throws IOException {
         var number = parser.getNumberValue();
-        if (parser instanceof CBORParser && (number instanceof BigInteger || number instanceof BigDecimal))
+        if (parser instanceof CBORParser && (number instanceof BigInteger || number instanceof BigDecimal)) {
             throw new IOException("a bignum");
+        }
         return number;
     }
 

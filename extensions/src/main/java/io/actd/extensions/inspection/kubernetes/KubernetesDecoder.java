@@ -72,7 +72,9 @@ public final class KubernetesDecoder {
             var tree = protobuf ? readProtobuf(value, budget, decoded) : JsonReader.read(value, budget, 0);
             if (!(tree instanceof Fields object)
                     || object.text("apiVersion").isEmpty()
-                    || object.text("kind").isEmpty()) return Optional.empty();
+                    || object.text("kind").isEmpty()) {
+                return Optional.empty();
+            }
             decoded.setSummary(summary(object)).setSecret(object.text("kind").equals("Secret"));
             if (decoded.getSecret() && !options.getShowSecrets()) Secrets.hide(object, options.getFingerprintKey());
             var metadata = object.object("metadata");
@@ -92,7 +94,10 @@ public final class KubernetesDecoder {
         return Optional.of(decoded.build());
     }
 
-    /** Returns false for most values that are not from Kubernetes, without parsing them. The console's {@code kubernetes.js} has the same test. */
+    /**
+     * Returns false for most values that are not from Kubernetes, without parsing them. The console's
+     * {@code kubernetes.js} has the same test.
+     */
     public static boolean mayBeObject(ByteString value) {
         if (value.startsWith(PROTOBUF_PREFIX) || value.startsWith(ENCRYPTED_PREFIX)) return true;
         if (value.isEmpty() || (value.byteAt(0) != '{' && !value.startsWith(JsonReader.CBOR_PREFIX))) return false;

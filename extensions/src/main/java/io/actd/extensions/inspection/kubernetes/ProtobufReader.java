@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a protobuf message of Kubernetes into the tree that its JSON has. Unknown fields are named by their numbers. It does not use
- * {@code DynamicMessage}, whose allocations cannot be limited.
+ * Reads a protobuf message of Kubernetes into the tree that its JSON has. Unknown fields are named by their numbers. It
+ * does not use {@code DynamicMessage}, whose allocations cannot be limited.
  *
  * @param managedFields whether to read those of the object itself, which are often half of it
  */
@@ -43,10 +43,13 @@ record ProtobufReader(DecodingBudget budget, boolean managedFields) {
             budget.chargeNode(depth);
             int number = WireFormat.getTagFieldNumber(tag);
             var field = type.fields().get(number);
-            if (field == null || wireType(field) != WireFormat.getTagWireType(tag))
+            if (field == null || wireType(field) != WireFormat.getTagWireType(tag)) {
                 addUnknown(object, Integer.toString(number), unknown(in, tag, depth + 1));
-            else if (!managedFields && depth == 1 && field.name().equals("managedFields")) in.skipField(tag);
-            else add(object, field, value(in, field, depth + 1));
+            } else if (!managedFields && depth == 1 && field.name().equals("managedFields")) {
+                in.skipField(tag);
+            } else {
+                add(object, field, value(in, field, depth + 1));
+            }
         }
         for (var field : type.fields().values()) {
             boolean nullable = field.repeated()

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Hides the content of a Secret. That includes its annotations, in which kubectl and other tools keep copies of the data. */
+/**
+ * Hides the content of a Secret. That includes its annotations, in which kubectl and other tools keep copies of the
+ * data.
+ */
 final class Secrets {
     private static final Set<String> SHOWN = Set.of("apiVersion", "kind", "metadata", "type", "immutable");
 

@@ -30,8 +30,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * Writes a tree in kubectl's style, but does not fold long lines, which would break searches and diffs. The emitter escapes
- * control characters, so the text is safe for a terminal.
+ * Writes a tree in kubectl's style, but does not fold long lines, which would break searches and diffs. The emitter
+ * escapes control characters, so the text is safe for a terminal.
  */
 record YamlWriter(Emitter emitter, DecodingBudget budget) {
     private static final Resolver RESOLVER = new Resolver();

@@ -7,8 +7,8 @@
  *   JSON, CBOR → JsonReader     ┴→ tree → Secrets → YamlWriter
  * </pre>
  *
- * <p>A tree consists of sorted maps, lists, strings, {@code ByteString}s, numbers, booleans and nulls. Values are untrusted, so
- * each step is charged to a {@code DecodingBudget}.
+ * <p>A tree consists of sorted maps, lists, strings, {@code ByteString}s, numbers, booleans and nulls. Values are
+ * untrusted, so each step is charged to a {@code DecodingBudget}.
  */
 @NullMarked
 package io.actd.extensions.inspection.kubernetes;

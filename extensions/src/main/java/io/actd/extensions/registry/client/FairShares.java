@@ -8,9 +8,9 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * Decides which key to drop when the keys of all {@link Tenants} together exceed a limit, so that no tenant's share depends
- * on the order in which they arrive. Keys without a quota are guaranteed three quarters of the limit, and the tenants share
- * the rest with max-min fairness. Anybody may use what the others leave. Not thread-safe.
+ * Decides which key to drop when the keys of all {@link Tenants} together exceed a limit, so that no tenant's share
+ * depends on the order in which they arrive. Keys without a quota are guaranteed three quarters of the limit, and the
+ * tenants share the rest with max-min fairness. Anybody may use what the others leave. Not thread-safe.
  */
 public final class FairShares {
     /** What a key costs its tenant. A later charge has a greater number. */
@@ -25,7 +25,10 @@ public final class FairShares {
         long used;
     }
 
-    /** Of two equal shares the one with the newest key loses, so that a new key displaces none without a gain in fairness. */
+    /**
+     * Of two equal shares the one with the newest key loses, so that a new key displaces none without a gain in
+     * fairness.
+     */
     private static final Comparator<Share> BY_USE = Comparator.<Share>comparingLong(share -> share.used)
             .thenComparing(share -> share.charges.last(), OLDEST_FIRST);
 
@@ -34,7 +37,9 @@ public final class FairShares {
     private long used;
     private long nextNumber;
 
-    /** Charges a key that is not charged yet. Of keys with the same revision, the one that is charged later is newer. */
+    /**
+     * Charges a key that is not charged yet. Of keys with the same revision, the one that is charged later is newer.
+     */
     public void add(ByteString tenant, ByteString key, long cost, long createRevision) {
         var charge = new Charge(tenant, key, cost, createRevision, nextNumber++);
         var share = byTenant.computeIfAbsent(tenant, absent -> new Share());

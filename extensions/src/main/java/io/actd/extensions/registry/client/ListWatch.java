@@ -22,15 +22,17 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows prefixes under which clients may put anything: lists them at one revision, and watches them from there. It lists
- * again after a compaction or a failure, and after a snapshot, which may change the keys of a corrupt store without an event.
+ * Follows prefixes under which clients may put anything: lists them at one revision, and watches them from there. It
+ * lists again after a compaction or a failure, and after a snapshot, which may change the keys of a corrupt store
+ * without an event.
  *
- * <p>Its memory depends neither on the number of keys nor on the rate of changes. It reads pages of bounded size only as fast
- * as the handler takes them, and hands over keys as short copies, which the handler may keep.
+ * <p>Its memory depends neither on the number of keys nor on the rate of changes. It reads pages of bounded size only
+ * as fast as the handler takes them, and hands over keys as short copies, which the handler may keep.
  *
  * @param prefixes listed in this order; later changes are ordered only within a prefix
  * @param linearizable whether a list waits for all committed writes, for which it needs a leader
- * @param relist polled every second after a list; true asks for another, e.g. because there is room for keys that were skipped
+ * @param relist polled every second after a list; true asks for another, e.g. because there is room for keys that were
+ *     skipped
  */
 public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean linearizable, BooleanSupplier relist) {
     /** The longest key that is handed over in full, without its prefix. */
@@ -59,7 +61,8 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
      * A listed key, or an event.
      *
      * @param id the key without its prefix, cut after one byte more than {@link #MAX_ID_BYTES}
-     * @param keyValue without the key; its value may be as large as a request, so a handler keeps only what it parses from it
+     * @param keyValue without the key; its value may be as large as a request, so a handler keeps only what it parses
+     *     from it
      * @param added whether the key is listed or created, not modified or deleted
      */
     public record Change(ByteString id, KeyValue keyValue, boolean added) {
@@ -141,9 +144,10 @@ public record ListWatch(LocalClient client, List<ByteString> prefixes, boolean l
 
     private static boolean report(Throwable failure) {
         var error = RpcException.of(failure);
-        if (!error.is(EtcdError.STOPPED))
+        if (!error.is(EtcdError.STOPPED)) {
             LoggerFactory.getLogger(ListWatch.class)
                     .warn("failed to read the keys of services; retrying: {}", error.getMessage());
+        }
         return true;
     }
 }

@@ -35,7 +35,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * @param tenants returns the current tenants, among which the registry shares its limits
  */
 public record LocalClient(RequestProcessor processor, Supplier<Tenants> tenants) {
-    /** Returns a client that takes the tenants from the extension that provides them. Without one, there are no tenants. */
+    /**
+     * Returns a client that takes the tenants from the extension that provides them. Without one, there are no tenants.
+     */
     public static LocalClient of(OpenedMember member, MemberSetup setup) {
         var prefixes = setup.find(TenantPrefixes.class).orElse(state -> List.of());
         return new LocalClient(

@@ -25,8 +25,8 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /**
- * The sections of one response, within its size. dnsjava's own limit would omit a whole record set if a part of it
- * did not fit.
+ * The sections of one response, within its size. dnsjava's own limit would omit a whole record set if a part of it did
+ * not fit.
  */
 final class Answer {
     /** A compressed name, type, class, TTL and length. */
@@ -55,8 +55,9 @@ final class Answer {
             var sets = find(name);
             if (sets == null) return completedFuture(negative(Rcode.NXDOMAIN));
             var aliases = aliases(sets, type);
-            if (aliases == null)
+            if (aliases == null) {
                 return completedFuture(type == Type.CNAME ? negative(Rcode.NOERROR) : addAll(name, type, sets));
+            }
             var host = aliases.data()
                     .get(ThreadLocalRandom.current().nextInt(aliases.data().size()));
             var added = add(name, Type.CNAME, new RecordSet(aliases.ttlSeconds(), List.of(host)));
@@ -131,8 +132,8 @@ final class Answer {
     }
 
     /**
-     * Adds the first records of a set that fit to the answer section, in random order, and sets TC unless these are all.
-     * Returns them in the order of the set.
+     * Adds the first records of a set that fit to the answer section, in random order, and sets TC unless these are
+     * all. Returns them in the order of the set.
      */
     private List<Record> add(Name name, int type, RecordSet set) {
         var records = new ArrayList<Record>();
@@ -169,7 +170,9 @@ final class Answer {
             var set = inZone ? sets.get(type) : hosts.cached(target, type);
             if (set == null || set.data().isEmpty()) continue;
             if (!reserve(
-                    set.data().size() * (headerBytes + set.data().getFirst().size()))) continue;
+                    set.data().size() * (headerBytes + set.data().getFirst().size()))) {
+                continue;
+            }
             for (var data : set.data()) response.addRecord(record(target, type, set, data), Section.ADDITIONAL);
         }
     }

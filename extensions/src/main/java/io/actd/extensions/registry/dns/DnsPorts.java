@@ -99,8 +99,9 @@ final class DnsPorts {
     private static void await(String protocol, InetSocketAddress address, ChannelFuture bound) throws IOException {
         var text = address.getHostString() + ":" + address.getPort();
         var failure = bound.awaitUninterruptibly().cause();
-        if (failure != null)
+        if (failure != null) {
             throw new IOException("listen " + protocol + " " + text + ": " + failure.getMessage(), failure);
+        }
         log.atInfo()
                 .addKeyValue("protocol", protocol)
                 .addKeyValue("address", text)
@@ -162,8 +163,9 @@ final class DnsPorts {
         protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
             if (!context.channel().isActive()) return;
             connections.addLast(context.channel());
-            if (!responder.respond(ByteBufUtil.getBytes(query), false, response -> send(context, response)))
+            if (!responder.respond(ByteBufUtil.getBytes(query), false, response -> send(context, response))) {
                 context.close();
+            }
         }
 
         private void send(ChannelHandlerContext context, byte[] response) {

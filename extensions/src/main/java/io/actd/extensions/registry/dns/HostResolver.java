@@ -69,7 +69,10 @@ final class HostResolver {
     /** @param refreshNanos the earliest time of the next lookup, which is after the expiry if the last one failed */
     private record Entry(List<ByteString> addresses, long expiryNanos, long refreshNanos) {}
 
-    /** Turns an error code into a failure, so that the next resolver is asked. The first may be this member, which refuses. */
+    /**
+     * Turns an error code into a failure, so that the next resolver is asked. The first may be this member, which
+     * refuses.
+     */
     private static final class Recursor extends SimpleResolver {
         Recursor(InetSocketAddress address) {
             super(address);
@@ -93,7 +96,10 @@ final class HostResolver {
                     ENTRY_BYTES + ADDRESS_BYTES * entry.addresses().size())
             .build();
 
-    /** The running lookups. Each future completes with its result, or empty when queries should no longer wait. Guarded by this. */
+    /**
+     * The running lookups. Each future completes with its result, or empty when queries should no longer wait. Guarded
+     * by this.
+     */
     private final Map<Question, CompletableFuture<Optional<Entry>>> lookups = new HashMap<>();
 
     private final Semaphore waitingQueries = new Semaphore(MAX_WAITING_QUERIES);
@@ -129,7 +135,9 @@ final class HostResolver {
                 .build();
     }
 
-    /** Completes with the A or AAAA records of a name, and never fails. At a limit, these are the known ones or none. */
+    /**
+     * Completes with the A or AAAA records of a name, and never fails. At a limit, these are the known ones or none.
+     */
     CompletableFuture<RecordSet> resolve(Name name, int type) {
         var question = new Question(name, type);
         var lookup = refresh(question, MAX_LOOKUPS);
@@ -141,7 +149,9 @@ final class HostResolver {
         });
     }
 
-    /** Returns the known records, and refreshes them for later calls. Leaves half of the lookups to {@link #resolve}. */
+    /**
+     * Returns the known records, and refreshes them for later calls. Leaves half of the lookups to {@link #resolve}.
+     */
     RecordSet cached(Name name, int type) {
         var question = new Question(name, type);
         refresh(question, MAX_LOOKUPS / 2);

@@ -91,7 +91,9 @@ final class RecordParser {
         return withTarget(List.of(new Owner(serviceName(path), records)), host);
     }
 
-    /** Reads the key {@code NAME/ID} of a check's state, which keeps a service without passing instances in existence. */
+    /**
+     * Reads the key {@code NAME/ID} of a check's state, which keeps a service without passing instances in existence.
+     */
     List<Owner> checkState(String path) {
         return List.of(new Owner(serviceName(path), List.of()));
     }
@@ -156,8 +158,9 @@ final class RecordParser {
             var name = name(HexFormat.of().formatHex(address), addresses);
             return new Host(name, rdata(address.length == 4 ? Type.A : Type.AAAA, ttl, address));
         }
-        if (!Address.isHostName(text))
+        if (!Address.isHostName(text)) {
             throw new IllegalArgumentException("the host is neither an IP address nor a host name");
+        }
         var name = name(text.replaceFirst("\\.$", ""), Name.root);
         return new Host(name, rdata(Type.CNAME, ttl, name.toWireCanonical()));
     }
@@ -177,8 +180,9 @@ final class RecordParser {
 
     private static Rdata txt(String text, long ttl) {
         var bytes = ByteString.copyFromUtf8(text);
-        if (bytes.size() > MAX_TEXT_BYTES)
+        if (bytes.size() > MAX_TEXT_BYTES) {
             throw new IllegalArgumentException("text exceeds " + MAX_TEXT_BYTES + " bytes");
+        }
         var out = new DNSOutput();
         for (int from = 0; from < bytes.size(); from += MAX_STRING_BYTES) {
             out.writeCountedString(bytes.substring(from, Math.min(from + MAX_STRING_BYTES, bytes.size()))
@@ -217,8 +221,9 @@ final class RecordParser {
         try {
             for (var segment : Splitter.on('/').omitEmptyStrings().split(path)) {
                 // These have a meaning in the syntax of zone files.
-                if (segment.equals("@") || segment.contains("\\") || segment.endsWith("."))
+                if (segment.equals("@") || segment.contains("\\") || segment.endsWith(".")) {
                     throw new TextParseException();
+                }
                 name = Name.fromString(segment, name);
             }
             return name;
@@ -247,10 +252,15 @@ final class RecordParser {
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 var name = parser.currentName().toLowerCase(Locale.ROOT);
                 var token = parser.nextToken();
-                if (!FIELDS.contains(name) || token == JsonToken.VALUE_NULL) parser.skipChildren();
-                else if (name.equals("mail") ? token.isBoolean() : token == JsonToken.VALUE_STRING || token.isNumeric())
+                if (!FIELDS.contains(name) || token == JsonToken.VALUE_NULL) {
+                    parser.skipChildren();
+                } else if (name.equals("mail")
+                        ? token.isBoolean()
+                        : token == JsonToken.VALUE_STRING || token.isNumeric()) {
                     fields.put(name, parser.getText());
-                else throw new IllegalArgumentException(name + " has the wrong type");
+                } else {
+                    throw new IllegalArgumentException(name + " has the wrong type");
+                }
             }
             if (parser.nextToken() != null) throw new IllegalArgumentException(NOT_AN_OBJECT);
             return fields;

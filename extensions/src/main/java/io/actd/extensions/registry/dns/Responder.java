@@ -102,7 +102,9 @@ record Responder(Name origin, int maxUdpBytes, HostResolver hosts, Supplier<@Nul
                 || header.getCount(Section.ANSWER) > 0
                 || header.getCount(Section.AUTHORITY) > 1
                 || header.getCount(Section.ADDITIONAL) > 2
-                || header.getFlag(Flags.TC)) return null;
+                || header.getFlag(Flags.TC)) {
+            return null;
+        }
         try {
             var query = new Message(packet);
             long opts = query.getSection(Section.ADDITIONAL).stream()
@@ -122,8 +124,9 @@ record Responder(Name origin, int maxUdpBytes, HostResolver hosts, Supplier<@Nul
     private CompletableFuture<Integer> answer(Message response, int maxBytes) {
         var question = response.getQuestion();
         int type = question.getType();
-        if (question.getDClass() != DClass.IN || !question.getName().subdomain(origin))
+        if (question.getDClass() != DClass.IN || !question.getName().subdomain(origin)) {
             return completedFuture(Rcode.REFUSED);
+        }
         if (type == Type.AXFR || type == Type.IXFR) return completedFuture(Rcode.REFUSED);
         var zone = zones.get();
         if (zone == null) return completedFuture(Rcode.SERVFAIL);

@@ -35,7 +35,8 @@ final class Zone {
      * A resource record without its name.
      *
      * @param data in wire format
-     * @param inherited whether it comes from a name below; the name's own records of the same kind, or its alias, hide it
+     * @param inherited whether it comes from a name below; the name's own records of the same kind, or its alias, hide
+     *     it
      */
     record Rdata(int type, long ttlSeconds, ByteString data, boolean inherited) {
         Rdata asInherited() {
@@ -69,8 +70,8 @@ final class Zone {
     /**
      * The distinct records of one name and type, with the lowest of their TTLs (RFC 2181 §5.2).
      *
-     * @param data an answer that must be cut keeps the first ones. The order of two records depends only on them, so all
-     *     members keep the same subset, and a new record displaces only as many as it needs room.
+     * @param data an answer that must be cut keeps the first ones. The order of two records depends only on them, so
+     *     all members keep the same subset, and a new record displaces only as many as it needs room.
      */
     record RecordSet(long ttlSeconds, List<ByteString> data) {
         static RecordSet of(List<Rdata> records) {
@@ -158,8 +159,9 @@ final class Zone {
         for (var owner : change.owners()) {
             var name = owner.name();
             sum += OWNER_BYTES + name.length();
-            for (var record : owner.records())
+            for (var record : owner.records()) {
                 sum += RECORD_BYTES + record.data().size();
+            }
             if (below.subdomain(name)) continue; // counted with the previous owner
             sum += (long) (name.labels() - origin.labels()) * (NODE_BYTES + name.length());
             below = name;

@@ -94,8 +94,9 @@ final class ZoneUpdater {
     private List<Owner> parse(ByteString prefix, ListWatch.Change change) {
         if (change.deleted()) return List.of();
         try {
-            if (change.tooLong())
+            if (change.tooLong()) {
                 throw new IllegalArgumentException("longer than " + ListWatch.MAX_ID_BYTES + " bytes");
+            }
             var parser = Objects.requireNonNull(parsers.get(prefix));
             return parser.parse(change.id().toStringUtf8(), change.keyValue());
         } catch (IllegalArgumentException e) {

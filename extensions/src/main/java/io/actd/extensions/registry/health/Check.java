@@ -13,11 +13,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one check: probes its target, and keeps its status and instance keys equal to its state. It starts from the stored
- * state, so neither a leader change nor a restart changes a key.
+ * Runs one check: probes its target, and keeps its status and instance keys equal to its state. It starts from the
+ * stored state, so neither a leader change nor a restart changes a key.
  *
- * <p>It has one probe and one write at a time, and repeats a failed read or write after the next probe. Of its keys it keeps
- * only numbers and parsed values. Confined to the {@link ServiceChecker}, which passes its events back to it.
+ * <p>It has one probe and one write at a time, and repeats a failed read or write after the next probe. Of its keys it
+ * keeps only numbers and parsed values. Confined to the {@link ServiceChecker}, which passes its events back to it.
  */
 final class Check {
     sealed interface Event {}
@@ -35,7 +35,9 @@ final class Check {
     /** What all checks of a member share. */
     record Dependencies(Prober prober, Clock clock, CheckMeters metrics, RateLimitedLogger warnings) {}
 
-    /** How often an invalid check repeats a failed write, and the longest delay of the first probe under a new leader. */
+    /**
+     * How often an invalid check repeats a failed write, and the longest delay of the first probe under a new leader.
+     */
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
     /** The shortest delay of the first probe, so that rewriting a definition cannot start probes at any rate. */
@@ -82,9 +84,10 @@ final class Check {
     void start() {
         long delayMillis = SETTLE_MILLIS;
         // Spreads the probes of a new leader.
-        if (definition instanceof Definition.Valid && !tracker.state().isInitial())
+        if (definition instanceof Definition.Valid && !tracker.state().isInitial()) {
             delayMillis = ThreadLocalRandom.current()
                     .nextLong(delayMillis, Math.min(interval().toMillis(), PAUSE.toMillis()));
+        }
         checker.schedule(this, new Due(), Duration.ofMillis(delayMillis));
         dependencies.metrics().addChecks(tracker.state().passing(), 1);
         if (definition instanceof Definition.Valid) reconcile();
@@ -110,7 +113,9 @@ final class Check {
     boolean follow(KeyValue source) {
         if (source.getModRevision() <= modRevision) return true;
         if (source.getCreateRevision() != createRevision
-                || !DefinitionParser.parse(id, source.getValue()).equals(definition)) return false;
+                || !DefinitionParser.parse(id, source.getValue()).equals(definition)) {
+            return false;
+        }
         modRevision = source.getModRevision();
         lease = source.getLease();
         writeFailed = false;

@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The keys of the health checks, as the leader of one term reads and writes them. The id of a check is the part that its
- * three keys have in common, {@code NAME/HOST:PORT}. Thread-safe; reads may block.
+ * The keys of the health checks, as the leader of one term reads and writes them. The id of a check is the part that
+ * its three keys have in common, {@code NAME/HOST:PORT}. Thread-safe; reads may block.
  *
- * <p>A late write does no harm: it is appended only in this term, and applied only if the definition is unchanged.
- * An instance key belongs to its check if it has the mod revision of the status key, because one Txn puts both.
+ * <p>A late write does no harm: it is appended only in this term, and applied only if the definition is unchanged. An
+ * instance key belongs to its check if it has the mod revision of the status key, because one Txn puts both.
  */
 record CheckStore(LocalClient client, long term, ByteString servicePrefix) {
     static final ByteString DEFINITIONS = Tenants.CHECKS;
@@ -58,9 +58,10 @@ record CheckStore(LocalClient client, long term, ByteString servicePrefix) {
     CompletionStage<TxnResponse> remove(ByteString id, long instanceRevision) {
         var txn = ifDefinition(id, 0).addSuccess(delete(STATUSES.concat(id)));
         var instance = servicePrefix.concat(id);
-        if (DefinitionParser.isInstance(id))
+        if (DefinitionParser.isInstance(id)) {
             txn.addSuccessBuilder()
                     .setRequestTxn(ifModRevision(instance, instanceRevision).addSuccess(delete(instance)));
+        }
         return propose(txn);
     }
 

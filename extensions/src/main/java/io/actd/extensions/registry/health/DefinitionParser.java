@@ -104,9 +104,10 @@ final class DefinitionParser {
         }
         if (!json.isObject()) throw new IllegalArgumentException("not a JSON object");
         for (var field : json.properties()) {
-            if (!FIELDS.contains(field.getKey()))
+            if (!FIELDS.contains(field.getKey())) {
                 throw new IllegalArgumentException("unknown field \""
                         + Ascii.truncate(field.getKey(), 40, "...").replaceAll("\\P{Print}", "?") + "\"");
+            }
         }
         return json;
     }
@@ -120,12 +121,15 @@ final class DefinitionParser {
                     default -> throw new IllegalArgumentException("type must be http, tcp or grpc");
                 };
         if (type != Probe.Type.HTTP && json.has("path")) throw new IllegalArgumentException("path needs the type http");
-        if (type != Probe.Type.HTTP && json.has("headers"))
+        if (type != Probe.Type.HTTP && json.has("headers")) {
             throw new IllegalArgumentException("headers needs the type http");
-        if (type != Probe.Type.GRPC && json.has("service"))
+        }
+        if (type != Probe.Type.GRPC && json.has("service")) {
             throw new IllegalArgumentException("service needs the type grpc");
-        if (type == Probe.Type.TCP && flag(json, "tls"))
+        }
+        if (type == Probe.Type.TCP && flag(json, "tls")) {
             throw new IllegalArgumentException("tls needs the type http or grpc");
+        }
         return type;
     }
 
@@ -156,17 +160,20 @@ final class DefinitionParser {
     private static Map<String, String> headers(JsonNode json) {
         var object = json.path("headers");
         if (object.isMissingNode()) return Map.of();
-        if (!object.isObject() || object.size() > MAX_HEADERS)
+        if (!object.isObject() || object.size() > MAX_HEADERS) {
             throw new IllegalArgumentException("headers must be an object of at most " + MAX_HEADERS + " fields");
+        }
         var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
         for (var header : object.properties()) {
             var name = header.getKey();
             var value = header.getValue().textValue();
             if (!HEADER_NAME.matcher(name).matches()) throw new IllegalArgumentException("a header name is invalid");
-            if (RESERVED_HEADERS.contains(Ascii.toLowerCase(name)))
+            if (RESERVED_HEADERS.contains(Ascii.toLowerCase(name))) {
                 throw new IllegalArgumentException("the header " + name + " cannot be set");
-            if (value == null || !HEADER_VALUE.matcher(value).matches())
+            }
+            if (value == null || !HEADER_VALUE.matcher(value).matches()) {
                 throw new IllegalArgumentException("a header value is not a string of printable ASCII");
+            }
             if (headers.put(name, value.strip()) != null) throw new IllegalArgumentException("a header is repeated");
         }
         return Map.copyOf(headers);
@@ -198,8 +205,9 @@ final class DefinitionParser {
     }
 
     private static boolean flag(JsonNode json, String field) {
-        if (json.has(field) && !json.get(field).isBoolean())
+        if (json.has(field) && !json.get(field).isBoolean()) {
             throw new IllegalArgumentException(field + " must be true or false");
+        }
         return json.path(field).booleanValue();
     }
 

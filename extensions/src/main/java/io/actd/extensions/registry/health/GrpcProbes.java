@@ -23,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
-/** Probes of the standard gRPC health service, each on a new channel that closes with its result. Confined to the event loop. */
+/**
+ * Probes of the standard gRPC health service, each on a new channel that closes with its result. Confined to the event
+ * loop.
+ */
 final class GrpcProbes {
     private static final int MAX_RESPONSE_BYTES = 4 << 10;
 

@@ -12,8 +12,9 @@ import java.net.InetAddress;
 public record Network(InetAddress base, int prefixBits) {
     /** @throws IllegalArgumentException if the prefix is negative, or longer than the address */
     public Network {
-        if (prefixBits < 0 || prefixBits > base.getAddress().length * Byte.SIZE)
+        if (prefixBits < 0 || prefixBits > base.getAddress().length * Byte.SIZE) {
             throw new IllegalArgumentException("invalid prefix length " + prefixBits);
+        }
     }
 
     /**

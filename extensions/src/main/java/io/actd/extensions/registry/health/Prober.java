@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
- * Runs probes, only against the allowed networks. A probe resolves its host
- * once and connects to the address that was checked, so a name server cannot redirect it afterwards. Thread-safe.
+ * Runs probes, only against the allowed networks. A probe resolves its host once and connects to the address that was
+ * checked, so a name server cannot redirect it afterwards. Thread-safe.
  */
 final class Prober implements AutoCloseable {
     /** As many as there can be checks, so that slow names do not fail the others. */
@@ -49,7 +49,10 @@ final class Prober implements AutoCloseable {
             new SynchronousQueue<>(),
             new DefaultThreadFactory("actd-health-lookups", true));
 
-    /** The running lookups by host name. Probes share them, because a lookup may outlast many timeouts. Confined to the event loop. */
+    /**
+     * The running lookups by host name. Probes share them, because a lookup may outlast many timeouts. Confined to the
+     * event loop.
+     */
     private final Map<String, CompletableFuture<InetAddress[]>> resolving = new HashMap<>();
 
     Prober(List<Network> allowed) {
@@ -71,18 +74,21 @@ final class Prober implements AutoCloseable {
         result.whenComplete((any, cancelled) -> timeout.cancel(false));
         var host = probe.target().getHost();
         try {
-            if (InetAddresses.isInetAddress(host))
+            if (InetAddresses.isInetAddress(host)) {
                 connect(probe, result, atTimeout::set, InetAddresses.forString(host));
-            else
+            } else {
                 resolving
                         .computeIfAbsent(host, this::resolve)
                         .thenAcceptAsync(
                                 addresses -> {
-                                    if (addresses.length == 0)
+                                    if (addresses.length == 0) {
                                         result.complete(Result.of(false, "cannot resolve " + host));
-                                    else connect(probe, result, atTimeout::set, addresses);
+                                    } else {
+                                        connect(probe, result, atTimeout::set, addresses);
+                                    }
                                 },
                                 loop);
+            }
         } catch (RejectedExecutionException e) {
             result.complete(Result.of(false, "too many slow host name lookups"));
         }

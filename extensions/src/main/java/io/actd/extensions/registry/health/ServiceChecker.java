@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * While this member leads, runs a {@link Check} for each definition, and removes the keys of checks that have none. Each term
- * begins with a linearizable list, so it also catches up on changes made while no leader ran checks.
+ * While this member leads, runs a {@link Check} for each definition, and removes the keys of checks that have none.
+ * Each term begins with a linearizable list, so it also catches up on changes made while no leader ran checks.
  *
  * <p>Senders: its timers; its {@link ListWatch}; the probes and writes of its checks; the shutdown.
  *
- * <p>Limits: {@value #MAX_CHECKS} checks, one update with its removals, and one read at a time. It waits for that read, so it
- * runs on a dispatcher for blocking work.
+ * <p>Limits: {@value #MAX_CHECKS} checks, one update with its removals, and one read at a time. It waits for that read,
+ * so it runs on a dispatcher for blocking work.
  *
  * <p>On failure: restarted, and continues from the stored state.
  */

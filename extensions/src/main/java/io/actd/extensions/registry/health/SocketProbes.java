@@ -41,8 +41,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TCP and HTTP probes, each on a new connection that closes with its result. They use Netty because the JDK's HTTP client
- * resolves host names itself. Confined to the event loop.
+ * TCP and HTTP probes, each on a new connection that closes with its result. They use Netty because the JDK's HTTP
+ * client resolves host names itself. Confined to the event loop.
  */
 final class SocketProbes {
     private static final int MAX_LINE_BYTES = 4 << 10;
@@ -97,12 +97,17 @@ final class SocketProbes {
     static Result failure(Throwable failure) {
         var causes = Throwables.getCausalChain(failure);
         String output;
-        if (causes.stream().anyMatch(CertificateException.class::isInstance))
+        if (causes.stream().anyMatch(CertificateException.class::isInstance)) {
             output = "the TLS certificate is not trusted for this host";
-        else if (causes.stream().anyMatch(SSLException.class::isInstance)) output = "TLS handshake failed";
-        else if (causes.stream().anyMatch(ConnectException.class::isInstance)) output = "connection refused";
-        else if (causes.stream().anyMatch(NoRouteToHostException.class::isInstance)) output = "no route to host";
-        else output = "connection failed (" + causes.getLast().getClass().getSimpleName() + ")";
+        } else if (causes.stream().anyMatch(SSLException.class::isInstance)) {
+            output = "TLS handshake failed";
+        } else if (causes.stream().anyMatch(ConnectException.class::isInstance)) {
+            output = "connection refused";
+        } else if (causes.stream().anyMatch(NoRouteToHostException.class::isInstance)) {
+            output = "no route to host";
+        } else {
+            output = "connection failed (" + causes.getLast().getClass().getSimpleName() + ")";
+        }
         return Result.of(false, output);
     }
 

@@ -1,6 +1,8 @@
 package io.actd.extensions.registry.health;
 
-/** Turns the results of a check into its state: it takes a number of consecutive results to change it. Not thread-safe. */
+/**
+ * Turns the results of a check into its state: it takes a number of consecutive results to change it. Not thread-safe.
+ */
 final class StateTracker {
     private final int successThreshold;
     private final int failureThreshold;

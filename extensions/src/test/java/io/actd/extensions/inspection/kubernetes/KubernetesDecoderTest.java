@@ -151,8 +151,9 @@ class KubernetesDecoderTest {
 
     @Test
     void otherValues_areLeftAlone() {
-        for (var value : List.of("", "k8s", "{\"kind\":\"a\"}", "{\"a\":\"apiVersion kind metadata\"}"))
+        for (var value : List.of("", "k8s", "{\"kind\":\"a\"}", "{\"a\":\"apiVersion kind metadata\"}")) {
             assertEquals(Optional.empty(), new KubernetesDecoder(options.build()).decode(bytes(value), 1));
+        }
     }
 
     @Test
@@ -218,9 +219,10 @@ class KubernetesDecoderTest {
     @Test
     void largestConfigMapAndSecret_areDecoded() {
         options.setShowSecrets(true);
-        for (var kind : List.of("ConfigMap", "Secret"))
+        for (var kind : List.of("ConfigMap", "Secret")) {
             assertTrue(yaml(stored("v1", kind, message(2, message(1, "a", 2, "abc\n".repeat(1 << 18)))))
                             .length()
                     > 1 << 20);
+        }
     }
 }

@@ -94,8 +94,9 @@ class ListWatchTest {
         var compaction = CompactionRequest.newBuilder().setRevision(put("/a/last", ""));
         KVGrpc.newBlockingStub(member.channel()).compact(compaction.build());
 
-        while (next() instanceof ListWatch.Changes queued)
+        while (next() instanceof ListWatch.Changes queued) {
             assertEquals(copyFromUtf8("large"), queued.changes().getLast().id());
+        }
 
         assertListed("last");
     }

@@ -165,8 +165,9 @@ class HostResolverTest {
         var message = new Message(packet.getData());
         message.getHeader().setFlag(Flags.QR);
         message.getHeader().setRcode(code.getAsInt());
-        for (int i = 0; i < addresses && message.getRcode() == Rcode.NOERROR; i++)
+        for (int i = 0; i < addresses && message.getRcode() == Rcode.NOERROR; i++) {
             message.addRecord(new ARecord(HOST, DClass.IN, 10, new byte[] {10, 0, 0, (byte) i}), Section.ANSWER);
+        }
         packet.setData(message.toWire());
         socket.send(packet);
     }

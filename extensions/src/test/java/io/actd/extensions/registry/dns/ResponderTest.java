@@ -275,11 +275,13 @@ class ResponderTest {
 
     @Test
     void cutAnswer_keepsThePreferredTargets() throws IOException {
-        for (int i = 1; i <= 100; i++)
+        for (int i = 1; i <= 100; i++) {
             coreDns("test/z/web/" + i, "{'host':'10.0.0.7','port':80,'priority':" + i * 600 + "}", false);
+        }
 
-        for (var record : answers(ask("web.z.test", Type.SRV)))
+        for (var record : answers(ask("web.z.test", Type.SRV))) {
             assertTrue(Integer.parseInt(record.substring(0, record.indexOf(' '))) <= 12 * 600, record);
+        }
     }
 
     /** The keys of external-dns's provider for CoreDNS (coredns#4314, #2941, #4048). */
@@ -341,8 +343,9 @@ class ResponderTest {
         register("web", "10.0.0.1:80", "10.0.0.2:80", "10.0.0.3:80");
         var first = new HashSet<Record>();
 
-        for (int i = 0; i < 200; i++)
+        for (int i = 0; i < 200; i++) {
             first.add(ask("web.z.test", Type.A).getSection(Section.ANSWER).getFirst());
+        }
 
         assertEquals(3, first.size());
     }

@@ -82,8 +82,9 @@ class ProberTest {
         try (var server = new ServerSocket(0, 1, LOOPBACK)) {
             assertEquals(Result.of(true, "TCP connection accepted"), probe(Probe.Type.TCP, server.getLocalPort(), ""));
         }
-        for (var type : Probe.Type.values())
+        for (var type : Probe.Type.values()) {
             assertEquals(Result.of(false, "connection refused"), probe(type, Ports.free(), "/"));
+        }
     }
 
     @Test

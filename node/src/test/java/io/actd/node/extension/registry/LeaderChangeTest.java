@@ -80,8 +80,9 @@ class LeaderChangeTest {
         var next = members.get(index);
         var request = MoveLeaderRequest.newBuilder().setTargetID(next.api().memberId());
         for (var member : members) {
-            if (member.api().status().isLeader())
+            if (member.api().status().isLeader()) {
                 MaintenanceGrpc.newBlockingStub(member.channel()).moveLeader(request.build());
+            }
         }
         await("a new leader", () -> next.api().status().isLeader());
         return next;

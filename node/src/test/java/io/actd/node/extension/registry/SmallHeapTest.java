@@ -43,7 +43,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** Whatever clients put under the prefixes that a member follows, it keeps checking and publishing with 128 MiB of heap. */
+/**
+ * Whatever clients put under the prefixes that a member follows, it keeps checking and publishing with 128 MiB of heap.
+ */
 @Tag("rotating")
 class SmallHeapTest {
     private static final String CHECKS = "/health/checks/";
@@ -195,11 +197,12 @@ class SmallHeapTest {
 
     private void put(List<String> keys, String value) {
         var txn = TxnRequest.newBuilder();
-        for (var key : keys)
+        for (var key : keys) {
             txn.addSuccessBuilder()
                     .getRequestPutBuilder()
                     .setKey(copyFromUtf8(key))
                     .setValue(copyFromUtf8(value.replace('\'', '"')));
+        }
         await("a put", () -> KVGrpc.newBlockingStub(channel).txn(txn.build()).getSucceeded());
     }
 

@@ -23,9 +23,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the large values of bucket {@code key} in append-only files, and only pointers to them in a database, as WiscKey (Lu et al., 2016) and
- * RocksDB's BlobDB do (ADR 19). A value is durable before its pointer is written, and a file is deleted after its last pointer is durably gone.
- * A crash can therefore leave only unused bytes, which the next {@link #collectBlobs} frees.
+ * Keeps the large values of bucket {@code key} in append-only files, and only pointers to them in a database, as
+ * WiscKey (Lu et al., 2016) and RocksDB's BlobDB do (ADR 19). A value is durable before its pointer is written, and a
+ * file is deleted after its last pointer is durably gone. A crash can therefore leave only unused bytes, which the next
+ * {@link #collectBlobs} frees.
  *
  * <p>A read that meets a damaged value adds it to the {@link StoreDamage}, and continues once it is repaired (ADR 25).
  */
@@ -46,7 +47,10 @@ public final class BlobBackend implements Backend {
 
     private static final int LOAD_STEP_BYTES = 128 << 10;
 
-    /** How many records after a damaged one are verified with it, so that a damaged block or file is fetched in few requests. */
+    /**
+     * How many records after a damaged one are verified with it, so that a damaged block or file is fetched in few
+     * requests.
+     */
     private static final int MAX_NEIGHBORS = 255;
 
     private final Backend database;
@@ -105,7 +109,10 @@ public final class BlobBackend implements Backend {
         }
     }
 
-    /** Reports the damaged values from this record up to the next intact one. A view may have had a pointer from before a repair. */
+    /**
+     * Reports the damaged values from this record up to the next intact one. A view may have had a pointer from before
+     * a repair.
+     */
     private void report(byte[] key, String reason) {
         var found = new ArrayList<Map.Entry<byte[], BlobPointer>>();
         try (var reader = files.newReader();
@@ -188,9 +195,11 @@ public final class BlobBackend implements Backend {
                 var value = record.value();
                 if (value == null
                         || record.prepared()
-                        || (value.length < sizes.minValueBytes && !BlobPointer.matches(value)))
+                        || (value.length < sizes.minValueBytes && !BlobPointer.matches(value))) {
                     stored.mutations().add(record);
-                else stored.put(record.bucket(), record.key(), writer.append(ByteBuffer.wrap(value)));
+                } else {
+                    stored.put(record.bucket(), record.key(), writer.append(ByteBuffer.wrap(value)));
+                }
             }
             writer.flush(sync);
             store(stored, sync);
@@ -199,10 +208,12 @@ public final class BlobBackend implements Backend {
 
     @Override
     public void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
-        if (value.remaining() < sizes.minValueBytes) Backend.super.prepare(batch, key, value);
-        else
+        if (value.remaining() < sizes.minValueBytes) {
+            Backend.super.prepare(batch, key, value);
+        } else {
             exclusively(
                     () -> batch.mutations().add(new WriteBatch.Mutation(Bucket.KEY, key, writer.append(value), true)));
+        }
     }
 
     private void store(WriteBatch stored, boolean sync) {

@@ -21,13 +21,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One garbage collection of blob files. It chooses files by their live bytes in the {@link PointerTable}, copies their live values in
- * the order of the keys, and deletes each file as soon as it is empty. It reads nothing else from the disk.
+ * One garbage collection of blob files. It chooses files by their live bytes in the {@link PointerTable}, copies their
+ * live values in the order of the keys, and deletes each file as soon as it is empty. It reads nothing else from the
+ * disk.
  */
 final class BlobCollector {
     /**
-     * The part of a file that must be garbage for a routine collection. At one half, it copies at most as many bytes as it frees.
-     * Kafka's {@code min.cleanable.dirty.ratio} has the same default.
+     * The part of a file that must be garbage for a routine collection. At one half, it copies at most as many bytes as
+     * it frees. Kafka's {@code min.cleanable.dirty.ratio} has the same default.
      */
     private static final double ROUTINE_GARBAGE = 0.5;
     /** The same for a thorough collection. */
@@ -77,7 +78,10 @@ final class BlobCollector {
         this.database = database;
     }
 
-    /** Chooses the files to free, and returns their numbers. The caller excludes writes, and must not append to these files again. */
+    /**
+     * Chooses the files to free, and returns their numbers. The caller excludes writes, and must not append to these
+     * files again.
+     */
     Set<Long> choose(boolean thorough) {
         var sizes = files.sizes();
         boolean isDiskTight = !sizes.isEmpty() && !files.hasSpace(files.sizeBytes() / 2);

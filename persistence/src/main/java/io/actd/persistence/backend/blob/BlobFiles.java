@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The blob files of a store. Each is a concatenation of values, and is never written again once its writer has left it. Thread-safe. */
+/**
+ * The blob files of a store. Each is a concatenation of values, and is never written again once its writer has left it.
+ * Thread-safe.
+ */
 final class BlobFiles implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BlobFiles.class);
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})\\.blob");
@@ -112,7 +115,10 @@ final class BlobFiles implements AutoCloseable {
         }
     }
 
-    /** See {@link Backend#tryRead}. It needs no {@link Reader}, because it simply fails if the file is deleted meanwhile. */
+    /**
+     * See {@link Backend#tryRead}. It needs no {@link Reader}, because it simply fails if the file is deleted
+     * meanwhile.
+     */
     boolean tryRead(BlobPointer pointer, ByteBuffer target) {
         var file = open.get(pointer.file());
         try {
@@ -152,7 +158,9 @@ final class BlobFiles implements AutoCloseable {
         return new Reader(epoch);
     }
 
-    /** Deletes a file, to which the database durably has no pointer, once the readers that may have seen one are closed. */
+    /**
+     * Deletes a file, to which the database durably has no pointer, once the readers that may have seen one are closed.
+     */
     void delete(long number) {
         synchronized (this) {
             sizeBytes.addAndGet(-Objects.requireNonNull(sizes.remove(number)));
@@ -216,8 +224,9 @@ final class BlobFiles implements AutoCloseable {
             if (buffered != null) return RecordCodec.copyOf(buffered);
             var value = new byte[pointer.length()];
             try {
-                if (readUpTo(file, pointer.offset(), ByteBuffer.wrap(value)) < value.length)
+                if (readUpTo(file, pointer.offset(), ByteBuffer.wrap(value)) < value.length) {
                     throw damaged(pointer, "the file is truncated", NO_BYTES);
+                }
             } catch (IOException e) {
                 if (closed) throw failure(e);
                 throw damaged(
@@ -244,8 +253,8 @@ final class BlobFiles implements AutoCloseable {
         }
 
         /**
-         * A scan of small values reads many of them with one system call. Returns the intact value, which is valid until the next read, or null if it has
-         * to be read by itself.
+         * A scan of small values reads many of them with one system call. Returns the intact value, which is valid
+         * until the next read, or null if it has to be read by itself.
          */
         @Nullable
         ByteBuffer readAhead(BlobPointer pointer) {

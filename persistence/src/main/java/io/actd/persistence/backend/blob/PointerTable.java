@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A packed copy in memory of the pointers of bucket {@code key}. It spares a read the lookup in the database, lets a hash be combined
- * from checksums, and knows the live bytes of each blob file.
+ * A packed copy in memory of the pointers of bucket {@code key}. It spares a read the lookup in the database, lets a
+ * hash be combined from checksums, and knows the live bytes of each blob file.
  *
- * <p>The table is empty at first, and is loaded from the database in ascending order while the store is in use. Any thread may call
- * {@link #find}, {@link #firstBlock}, {@link #covers} and {@link #heapBytes}. For all other methods the caller must exclude writes to the
- * database.
+ * <p>The table is empty at first, and is loaded from the database in ascending order while the store is in use. Any
+ * thread may call {@link #find}, {@link #firstBlock}, {@link #covers} and {@link #heapBytes}. For all other methods the
+ * caller must exclude writes to the database.
  */
 final class PointerTable {
     /** By their first keys. Guarded by this. */
@@ -62,8 +62,9 @@ final class PointerTable {
     /** Returns the first block that has a key at or above this one, or null if there is none. */
     synchronized @Nullable RecordBlock firstBlock(byte[] from) {
         var block = blocks.floorEntry(from);
-        if (block == null || Arrays.compareUnsigned(block.getValue().lastKey(), from) < 0)
+        if (block == null || Arrays.compareUnsigned(block.getValue().lastKey(), from) < 0) {
             block = blocks.higherEntry(from);
+        }
         return block == null ? null : block.getValue();
     }
 
@@ -107,7 +108,9 @@ final class PointerTable {
         void set(byte[] key, byte @Nullable [] stored) {
             if (from == null
                     || Arrays.compareUnsigned(key, from) < 0
-                    || (to != null && Arrays.compareUnsigned(key, to) >= 0)) open(key);
+                    || (to != null && Arrays.compareUnsigned(key, to) >= 0)) {
+                open(key);
+            }
             if (stored == null) {
                 count(records.remove(key), -1);
                 return;
@@ -119,8 +122,9 @@ final class PointerTable {
 
         private void count(@Nullable BlobPointer pointer, long sign) {
             if (pointer == null || pointer.isInline()) return;
-            if (liveBytes.merge(pointer.file(), sign * pointer.length(), Long::sum) == 0)
+            if (liveBytes.merge(pointer.file(), sign * pointer.length(), Long::sum) == 0) {
                 liveBytes.remove(pointer.file());
+            }
         }
 
         private void open(byte[] key) {
@@ -140,8 +144,9 @@ final class PointerTable {
             if (from == null) return;
             // Deletions shrink blocks, which are merged so that the table shrinks with them.
             var before = records.isEmpty() ? null : blocks.lowerEntry(from);
-            if (before != null && before.getValue().size() + records.size() <= RecordBlock.MAX_RECORDS)
+            if (before != null && before.getValue().size() + records.size() <= RecordBlock.MAX_RECORDS) {
                 take(before.getValue());
+            }
             var packed = Lists.partition(List.copyOf(records.entrySet()), RecordBlock.MAX_RECORDS).stream()
                     .map(RecordBlock::new)
                     .toList();

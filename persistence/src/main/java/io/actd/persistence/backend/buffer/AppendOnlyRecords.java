@@ -64,11 +64,8 @@ final class AppendOnlyRecords {
         int high = size;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (Arrays.compareUnsigned(records[2 * middle], key) < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
+            if (Arrays.compareUnsigned(records[2 * middle], key) < 0) low = middle + 1;
+            else high = middle;
         }
         return low;
     }

@@ -58,7 +58,10 @@ public final class BufferedBackend implements AutoCloseable {
         return new BufferedBackend(new EmptyBackend(), new Failpoints());
     }
 
-    /** Returns the backend behind the buffer, for its maintenance. Records must be read and written through this object instead. */
+    /**
+     * Returns the backend behind the buffer, for its maintenance. Records must be read and written through this object
+     * instead.
+     */
     public Backend stored() {
         return delegate;
     }
@@ -181,8 +184,8 @@ public final class BufferedBackend implements AutoCloseable {
     /**
      * Moves the buffered revisions to the backend in the middle of a command, so that a large command needs no large
      * buffer. They are {@link Backend#stage staged}: a crash before the next flush still loses the whole command. The
-     * caller must buffer at least one more revision before that flush. A flush that has begun must be written first, and
-     * is {@linkplain Flush#isCanceled canceled} if it may not run yet. Writer thread only; blocking I/O.
+     * caller must buffer at least one more revision before that flush. A flush that has begun must be written first,
+     * and is {@linkplain Flush#isCanceled canceled} if it may not run yet. Writer thread only; blocking I/O.
      */
     public void spill() {
         var inFlight = buffers.flushing;
@@ -222,8 +225,8 @@ public final class BufferedBackend implements AutoCloseable {
     }
 
     /**
-     * Flushes the buffer. Returns false if an earlier flush has failed. That one is not retried, because the storage engine
-     * would append to a log whose end is unknown; the WAL has its records. Writer thread only.
+     * Flushes the buffer. Returns false if an earlier flush has failed. That one is not retried, because the storage
+     * engine would append to a log whose end is unknown; the WAL has its records. Writer thread only.
      */
     public boolean flushAll() {
         var inFlight = buffers.flushing;
@@ -303,7 +306,10 @@ public final class BufferedBackend implements AutoCloseable {
             buffers = new Buffers(buffers.pending, null);
         }
 
-        /** Lazy records may not fit into memory. Returns the batch that remains to be written, which commits the staged ones. */
+        /**
+         * Lazy records may not fit into memory. Returns the batch that remains to be written, which commits the staged
+         * ones.
+         */
         private WriteBatch stageAllButLastBatch() {
             var rest = buffer.withoutRevisions().toBatch();
             var last = buffer.forEachRevisionBatch(batch -> {

@@ -3,7 +3,10 @@ package io.actd.persistence.backend.buffer;
 import io.actd.persistence.backend.Backend;
 import org.jspecify.annotations.Nullable;
 
-/** New records of bucket {@code key} that are computed whenever they are read, so that the write buffer need not hold them. */
+/**
+ * New records of bucket {@code key} that are computed whenever they are read, so that the write buffer need not hold
+ * them.
+ */
 public interface LazyRecords {
     /** Returns the smallest key. */
     byte[] firstKey();

@@ -31,7 +31,8 @@ final class MapCursor extends AbstractCursor {
 
     @Override
     public void seek(byte[] target) {
-        if (key == null || Arrays.compareUnsigned(target, key) > 0)
+        if (key == null || Arrays.compareUnsigned(target, key) > 0) {
             remaining = records.tailMap(target, true).entrySet().iterator();
+        }
     }
 }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * readers.
  *
  * <p>Records that arrive in ascending order, as revisions do, are appended to an array. From the first out-of-order
- * record on, the records of that bucket go to a sorted map, which shadows the array. {@link LazyRecords} are kept beside both.
+ * record on, the records of that bucket go to a sorted map, which shadows the array. {@link LazyRecords} are kept
+ * beside both.
  */
 final class WriteBuffer {
     /** The sentinel for a deleted record, compared by identity. */
@@ -125,8 +126,8 @@ final class WriteBuffer {
     }
 
     /**
-     * Passes the records of bucket {@code key} to {@code action} in ascending order, in batches of bounded size. Returns the last
-     * batch instead of passing it on. That is empty only if there are no such records.
+     * Passes the records of bucket {@code key} to {@code action} in ascending order, in batches of bounded size.
+     * Returns the last batch instead of passing it on. That is empty only if there are no such records.
      */
     WriteBatch forEachRevisionBatch(Consumer<WriteBatch> action) {
         if (!bufferOf(Bucket.KEY).outOfOrder.isEmpty()) throw new IllegalStateException("revisions are out of order");

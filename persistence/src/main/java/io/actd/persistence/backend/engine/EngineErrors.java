@@ -12,7 +12,9 @@ final class EngineErrors {
     /** The operating system's text for ENOSPC. */
     static final String NO_SPACE = "No space left on device";
 
-    /** How the engines describe a damaged file. LevelDB reports a table with a corrupt footer as an invalid argument. */
+    /**
+     * How the engines describe a damaged file. LevelDB reports a table with a corrupt footer as an invalid argument.
+     */
     private static final Pattern DAMAGE =
             Pattern.compile("Corruption|not an sstable|\\.sst: (No such file|Invalid argument)|While pread");
 
@@ -27,8 +29,9 @@ final class EngineErrors {
         var reason = (opening ? "cannot open " : "") + engine + " in " + directory + ": " + failure.getMessage();
         // The operator chooses the path, which may contain any of these words.
         var text = String.valueOf(failure.getMessage()).replace(directory.toString(), "");
-        if (DAMAGE.matcher(text).find() || (opening && text.contains("Input/output error")))
+        if (DAMAGE.matcher(text).find() || (opening && text.contains("Input/output error"))) {
             return new CorruptStoreException(reason);
+        }
         return text.contains(NO_SPACE)
                 ? new DiskFullException(reason, failure)
                 : new UncheckedIOException(reason, new IOException(failure));

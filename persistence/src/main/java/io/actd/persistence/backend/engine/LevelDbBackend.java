@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * process with a signal. Before each open and each write, this class checks that there is space for it and for the
  * compaction that it may trigger.
  *
- * <p>Reads and compactions verify the checksum of each block. A compaction that meets damage makes all later writes fail.
+ * <p>Reads and compactions verify the checksum of each block. A compaction that meets damage makes all later writes
+ * fail.
  */
 public final class LevelDbBackend implements Backend {
     private static final int WRITE_BUFFER_BYTES = 4 << 20;
@@ -81,7 +82,10 @@ public final class LevelDbBackend implements Backend {
     /** The engines' files that hold no records. They take hundreds of kilobytes even in an empty database. */
     private static final Pattern BOOKKEEPING = Pattern.compile("(MANIFEST|OPTIONS)-.*|LOG(\\.old.*)?|LIVE-LOGS");
 
-    /** How much of its tables a database reads when it is opened. Reading more would make the start depend on the size of the store. */
+    /**
+     * How much of its tables a database reads when it is opened. Reading more would make the start depend on the size
+     * of the store.
+     */
     private static final long PROBE_BYTES = 128 << 20;
 
     /** The pause between two verifications of the indexes, as a multiple of the duration of one. */
@@ -153,8 +157,9 @@ public final class LevelDbBackend implements Backend {
                 .writeBufferSize(WRITE_BUFFER_BYTES)
                 .cacheSize(BLOCK_CACHE_BYTES)
                 .compressionType(CompressionType.NONE);
-        if (engine == StorageEngine.LEVELDB)
+        if (engine == StorageEngine.LEVELDB) {
             options.blockSize(LEVELDB_BLOCK_BYTES).blockRestartInterval(LEVELDB_RESTART_RECORDS);
+        }
         try {
             requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
             LevelDbLogs.prepareReplay(directory, engine);
@@ -261,7 +266,10 @@ public final class LevelDbBackend implements Backend {
         return damage;
     }
 
-    /** Runs before whatever could make the loss of a table permanent: a compaction, a write that may start one, and a snapshot. */
+    /**
+     * Runs before whatever could make the loss of a table permanent: a compaction, a write that may start one, and a
+     * snapshot.
+     */
     private void verifyIndexesIfDue() throws IOException {
         long startNanos = clock.nanoTime();
         if (engine != StorageEngine.LEVELDB || startNanos - verifyDueNanos < 0) return;
@@ -292,8 +300,9 @@ public final class LevelDbBackend implements Backend {
                     }
                 }
                 // The bytes are written twice: to the log and to a table.
-                if (disk.usableBytes(directory.toPath()) < SPACE_FOR_COMPACTION_BYTES + 2 * bytes)
+                if (disk.usableBytes(directory.toPath()) < SPACE_FOR_COMPACTION_BYTES + 2 * bytes) {
                     requireSpace(disk, directory.toPath(), spaceToWriteBytes(sizeBytes()) + 2 * bytes);
+                }
                 if (sync && unsyncedBytes > 0) flushMemtable();
                 if (sync && bytes >= WRITE_BUFFER_BYTES && engine == StorageEngine.LEVELDB) writeAsTable(nativeBatch);
                 else db.write(nativeBatch, new WriteOptions().sync(sync));
@@ -368,8 +377,9 @@ public final class LevelDbBackend implements Backend {
 
     private long recordBytes(File file) {
         if (BOOKKEEPING.matcher(file.getName()).matches() || file.isDirectory()) return 0;
-        if (engine != StorageEngine.LEVELDB || !file.getName().endsWith(LevelDbLogVerifier.SUFFIX))
+        if (engine != StorageEngine.LEVELDB || !file.getName().endsWith(LevelDbLogVerifier.SUFFIX)) {
             return file.length();
+        }
         try {
             return LevelDbLogVerifier.writtenBytes(new SystemDisk(), file.toPath());
         } catch (IOException e) {
@@ -377,7 +387,9 @@ public final class LevelDbBackend implements Backend {
         }
     }
 
-    /** Compacts the range, unless disk space is low, because records are rewritten before the old tables are deleted. */
+    /**
+     * Compacts the range, unless disk space is low, because records are rewritten before the old tables are deleted.
+     */
     @Override
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {
         guarded(() -> {

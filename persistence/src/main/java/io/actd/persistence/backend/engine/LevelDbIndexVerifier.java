@@ -18,7 +18,8 @@ import org.iq80.leveldb.DB;
 
 /**
  * Verifies the checksum of each table's index block. The LevelDB in leveldbjni 1.8 verifies only data blocks, so with a
- * corrupt index it silently misses records, and its compactions drop them. Format: {@code doc/table_format.md} of LevelDB.
+ * corrupt index it silently misses records, and its compactions drop them. Format: {@code doc/table_format.md} of
+ * LevelDB.
  */
 final class LevelDbIndexVerifier {
     private static final Pattern TABLE_NUMBER = Pattern.compile("(?md)^ (\\d+):\\d+\\['");
@@ -30,7 +31,8 @@ final class LevelDbIndexVerifier {
     /**
      * Verifies all live tables of an open database.
      *
-     * @param probeBytes how much of the data blocks to read as well. LevelDB maps its tables, so an unreadable sector would kill the process
+     * @param probeBytes how much of the data blocks to read as well. LevelDB maps its tables, so an unreadable sector
+     *     would kill the process
      * @throws CorruptStoreException if a table is corrupt, is missing or cannot be read
      */
     static void check(DB db, Path directory, long probeBytes) throws IOException {

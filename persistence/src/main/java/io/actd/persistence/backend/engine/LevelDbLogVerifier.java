@@ -60,14 +60,19 @@ final class LevelDbLogVerifier {
         }
     }
 
-    /** Returns the size of a log without the zeros by which LevelDB extends the file in advance, 64 KiB to 1 MiB at a time. */
+    /**
+     * Returns the size of a log without the zeros by which LevelDB extends the file in advance, 64 KiB to 1 MiB at a
+     * time.
+     */
     static long writtenBytes(Disk disk, Path log) throws IOException {
         var block = ByteBuffer.allocate(BLOCK_BYTES);
         try (var file = disk.openReadOnly(log)) {
             for (long start = file.size() / BLOCK_BYTES * BLOCK_BYTES; start >= 0; start -= BLOCK_BYTES) {
                 // A block in use starts with a header, whose last byte is a record type other than 0.
                 if (file.read(block.clear().limit(HEADER_BYTES), start) < HEADER_BYTES
-                        || block.get(HEADER_BYTES - 1) == 0) continue;
+                        || block.get(HEADER_BYTES - 1) == 0) {
+                    continue;
+                }
                 int end = file.read(block.clear(), start);
                 while (end > 0 && block.get(end - 1) == 0) end--;
                 return start + end;

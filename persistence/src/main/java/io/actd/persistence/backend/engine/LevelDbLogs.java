@@ -16,11 +16,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides which logs of a database may be replayed. LevelDB and RocksDB replay every log that is not older than the
- * manifest, and notice neither a missing log nor one that does not belong there. A copy of the directory can cause both:
+ * manifest, and notice neither a missing log nor one that does not belong there. A copy of the directory can cause
+ * both:
  *
  * <ul>
  *   <li>A copy that is restored over the directory leaves later logs beside its own. It also overwrites the file
- *       {@value #RANGE_FILE}, which has the numbers of the oldest and the newest log. Logs that it excludes are deleted.
+ *       {@value #RANGE_FILE}, which has the numbers of the oldest and the newest log. Logs that it excludes are
+ *       deleted.
  *   <li>A copy that is taken during writes can lack a log or the end of one. The sequence numbers of the batches then
  *       have a gap, and the database is reported as corrupt.
  * </ul>
@@ -85,8 +87,9 @@ final class LevelDbLogs {
 
     private void readManifest() throws IOException {
         var current = RecordCodec.text(DISK.readAll(directory.resolve("CURRENT")));
-        if (!CURRENT.matcher(current).matches() || !DISK.exists(directory.resolve(current.strip())))
+        if (!CURRENT.matcher(current).matches() || !DISK.exists(directory.resolve(current.strip()))) {
             throw new CorruptStoreException(directory, "its manifest is missing");
+        }
         LevelDbLogVerifier.read(DISK, directory.resolve(current.strip()), this::readEdit);
     }
 
@@ -134,8 +137,9 @@ final class LevelDbLogs {
         for (long number : logs) {
             long completeBytes = LevelDbLogVerifier.read(DISK, path(number), batch -> {
                 long sequence = batch.getLong();
-                if (lacksFirst || sequence > lastSequence + 1)
+                if (lacksFirst || sequence > lastSequence + 1) {
                     throw new CorruptStoreException(directory, "the records before " + path(number) + " are missing");
+                }
                 lastSequence = sequence + batch.getInt() - 1;
             });
             if (engine != StorageEngine.LEVELDB) continue;

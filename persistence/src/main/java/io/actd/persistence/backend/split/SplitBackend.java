@@ -36,27 +36,28 @@ import org.jspecify.annotations.Nullable;
  * <p>This class guarantees:
  *
  * <ol>
- * <li>Appends are atomic. After a crash, revisions above the watermark are invisible, so the new revisions and the
- *     other records of a batch are both present or both absent.
- * <li>The watermark never decreases. A synced write makes its revisions durable before the watermark that covers them.
- * <li>A {@link #view} has exactly the revisions up to the watermark of its main database. {@link #get} and
- *     {@link #scan} also see {@link #stage staged} revisions.
- * <li>Revisions that a crash left above the watermark are deleted before the first write, so a later watermark cannot
- *     expose them.
- * <li>Opening fails with a corruption error if the revision at the watermark is missing, unless a write deleted it. It
- *     also fails if a compaction that the main database does not know has deleted revisions. A crash causes neither,
- *     but a copy that is taken during writes can.
+ *   <li>Appends are atomic. After a crash, revisions above the watermark are invisible, so the new revisions and the
+ *       other records of a batch are both present or both absent.
+ *   <li>The watermark never decreases. A synced write makes its revisions durable before the watermark that covers
+ *       them.
+ *   <li>A {@link #view} has exactly the revisions up to the watermark of its main database. {@link #get} and
+ *       {@link #scan} also see {@link #stage staged} revisions.
+ *   <li>Revisions that a crash left above the watermark are deleted before the first write, so a later watermark cannot
+ *       expose them.
+ *   <li>Opening fails with a corruption error if the revision at the watermark is missing, unless a write deleted it.
+ *       It also fails if a compaction that the main database does not know has deleted revisions. A crash causes
+ *       neither, but a copy that is taken during writes can.
  * </ol>
  *
  * <p>Callers must ensure the following, which this class does not check:
  *
  * <ol>
- * <li>New revisions have keys above the watermark. An update or deletion of an existing revision takes effect without a
- *     commit point, so it needs a batch without records of other buckets.
- * <li>No write of a new revision comes between {@link #stage} and the write that is meant to commit the staged ones.
- *     Any greater key commits them all.
- * <li>After a crash, only a store whose last write was synced is used. Unsynced writes may reach the two databases in
- *     any order.
+ *   <li>New revisions have keys above the watermark. An update or deletion of an existing revision takes effect without
+ *       a commit point, so it needs a batch without records of other buckets.
+ *   <li>No write of a new revision comes between {@link #stage} and the write that is meant to commit the staged ones.
+ *       Any greater key commits them all.
+ *   <li>After a crash, only a store whose last write was synced is used. Unsynced writes may reach the two databases in
+ *       any order.
  * </ol>
  */
 public final class SplitBackend implements Backend {
@@ -151,8 +152,9 @@ public final class SplitBackend implements Backend {
     static Backend open(Path directory, Environment environment, Optional<StorageEngine> requested, boolean bulkLoad) {
         // Without that file, the storage engine would create a new database and delete the remaining tables.
         if (StorageEngine.of(directory).isEmpty()
-                && StorageEngine.of(directory.resolve(REVISIONS)).isPresent())
+                && StorageEngine.of(directory.resolve(REVISIONS)).isPresent()) {
             throw new CorruptStoreException(directory, "its file CURRENT is missing");
+        }
         var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), requested);
         Function<Path, Backend> opener = path -> {
             if (main.get(Bucket.KEY, Watermark.KEY) != null
@@ -279,8 +281,9 @@ public final class SplitBackend implements Backend {
         var next = new Watermark(newest, stored);
         if (stored != watermark.stored || !watermark.covers(newest)) next.addTo(mainPart);
         // Otherwise a crash between the two writes would look like corruption.
-        if (deletesNewest(revisionsPart))
+        if (deletesNewest(revisionsPart)) {
             main.write(new Watermark(watermark.newest, false).addTo(new WriteBatch()), true);
+        }
 
         if (revisionsPart.mutations().stream().anyMatch(record -> record.value() == null)) addCompaction(revisionsPart);
 
@@ -303,8 +306,9 @@ public final class SplitBackend implements Backend {
 
     private void addCompaction(WriteBatch deletions) {
         var compaction = main.get(Bucket.META, COMPACTION);
-        if (compaction != null && !Arrays.equals(compaction, revisions.get(Bucket.CLUSTER, COMPACTION)))
+        if (compaction != null && !Arrays.equals(compaction, revisions.get(Bucket.CLUSTER, COMPACTION))) {
             deletions.put(Bucket.CLUSTER, COMPACTION, compaction);
+        }
     }
 
     private boolean deletesNewest(WriteBatch batch) {
@@ -320,8 +324,9 @@ public final class SplitBackend implements Backend {
         try (var records = revisions.scan(Bucket.KEY, watermark.end(), null)) {
             while (records.next()) {
                 var deletions = new WriteBatch();
-                do deletions.delete(Bucket.KEY, records.key());
-                while (deletions.mutations().size() < DELETIONS_PER_WRITE && records.next());
+                do {
+                    deletions.delete(Bucket.KEY, records.key());
+                } while (deletions.mutations().size() < DELETIONS_PER_WRITE && records.next());
                 revisions.write(deletions, true);
             }
         }

@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of an {@link IndexCheckpoint}. Each segment is a sorted run of the changes since the previous segment, and the first one has
- * the whole index. A segment counts only if it is intact up to the end of its trailer. Blocking I/O; not thread-safe.
+ * The file of an {@link IndexCheckpoint}. Each segment is a sorted run of the changes since the previous segment, and
+ * the first one has the whole index. A segment counts only if it is intact up to the end of its trailer. Blocking I/O;
+ * not thread-safe.
  *
  * <pre>
  *   file    = segment*
@@ -70,14 +71,18 @@ final class CheckpointFile implements AutoCloseable {
             long next = at + HEADER_BYTES + frame.limit();
             byte type = frame.get();
             if (type != CHUNK && type != TRAILER) break;
-            if (type == TRAILER)
+            if (type == TRAILER) {
                 segments.add(new Segment(segments.isEmpty() ? 0 : segments.getLast().end, at, next, decode(frame)));
+            }
             at = next;
         }
         return segments;
     }
 
-    /** Returns the chunks of a verified segment. The iterator throws {@link UncheckedIOException} if they cannot be read again. */
+    /**
+     * Returns the chunks of a verified segment. The iterator throws {@link UncheckedIOException} if they cannot be read
+     * again.
+     */
     Iterator<ByteBuffer> chunks(Segment segment) {
         return new AbstractIterator<>() {
             private long at = segment.start;
@@ -106,8 +111,9 @@ final class CheckpointFile implements AutoCloseable {
         int length = file.readFully(header, at) ? header.getInt(0) : 0;
         if (length < PREFIX_BYTES || length > MAX_FRAME_BYTES) return null;
         var frame = ByteBuffer.allocate(length);
-        if (!file.readFully(frame, at + HEADER_BYTES) || Checksum.of(frame.array()) != header.getInt(Integer.BYTES))
+        if (!file.readFully(frame, at + HEADER_BYTES) || Checksum.of(frame.array()) != header.getInt(Integer.BYTES)) {
             return null;
+        }
         return frame.flip().getLong() == at ? frame : null;
     }
 

@@ -38,14 +38,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the key index in the background, so that a start reads only the records that were written since (ADR 23). It also lets
- * a member start, and name the keys, if the records that it covers are damaged. Even a small store therefore has one.
+ * Saves the key index in the background, so that a start reads only the records that were written since (ADR 23). It
+ * also lets a member start, and name the keys, if the records that it covers are damaged. Even a small store therefore
+ * has one.
  *
- * <p>A checkpoint is the index as of a flushed revision. Usually it appends the keys that have changed since the last one to the
- * {@link CheckpointFile}. Once those parts outweigh the first, it writes the whole index to a new file. Writes continue meanwhile.
+ * <p>A checkpoint is the index as of a flushed revision. Usually it appends the keys that have changed since the last
+ * one to the {@link CheckpointFile}. Once those parts outweigh the first, it writes the whole index to a new file.
+ * Writes continue meanwhile.
  *
- * <p>The file is only a cache. If it is missing, damaged or does not {@link #matches match} the store, a start reads all records instead.
- * A failure to write it is therefore only logged. Blocking I/O; one thread at a time, which must also run the compactions.
+ * <p>The file is only a cache. If it is missing, damaged or does not {@link #matches match} the store, a start reads
+ * all records instead. A failure to write it is therefore only logged. Blocking I/O; one thread at a time, which must
+ * also run the compactions.
  */
 public final class IndexCheckpoint {
     private static final Logger LOG = LoggerFactory.getLogger(IndexCheckpoint.class);
@@ -95,7 +98,10 @@ public final class IndexCheckpoint {
     private long earliestNanos;
     private @Nullable Save saving;
 
-    /** Continues the checkpoint from which the store was loaded, if there was one. It also saves the state of the listeners. */
+    /**
+     * Continues the checkpoint from which the store was loaded, if there was one. It also saves the state of the
+     * listeners.
+     */
     public IndexCheckpoint(LoadedStore loaded, StoreSpace space, List<WriteListener> listeners) {
         this.backend = loaded.backend();
         this.environment = loaded.environment();
@@ -111,8 +117,8 @@ public final class IndexCheckpoint {
     }
 
     /**
-     * Returns whether a start can continue from a checkpoint. The store must contain its last record, and no compaction may have deleted
-     * a later one.
+     * Returns whether a start can continue from a checkpoint. The store must contain its last record, and no compaction
+     * may have deleted a later one.
      */
     static boolean matches(Trailer trailer, BufferedBackend backend, CheckpointTarget target, long compactedRevision) {
         return trailer.revision() >= compactedRevision
@@ -126,7 +132,10 @@ public final class IndexCheckpoint {
         }
     }
 
-    /** Passes on the changes in the intact segments of a closed store's checkpoint. Returns their revision, or -1 if there are none. */
+    /**
+     * Passes on the changes in the intact segments of a closed store's checkpoint. Returns their revision, or -1 if
+     * there are none.
+     */
     public static long read(Disk disk, Path directory, Consumer<KeyChange> changes) throws IOException {
         try (var file = new CheckpointFile(disk.openReadOnly(directory.resolve(NAME)))) {
             var intact = file.verify();
@@ -151,7 +160,10 @@ public final class IndexCheckpoint {
         return valid.isEmpty() ? 0 : valid.getLast().end();
     }
 
-    /** Opens the file for a snapshot, or returns null if there is none. It suits any later flush, as it would after a crash. Thread-safe. */
+    /**
+     * Opens the file for a snapshot, or returns null if there is none. It suits any later flush, as it would after a
+     * crash. Thread-safe.
+     */
     public Disk.@Nullable DiskFile openFile() {
         var target = backend.stored().checkpointTarget();
         try {
@@ -163,7 +175,10 @@ public final class IndexCheckpoint {
         }
     }
 
-    /** Returns whether the store was loaded from a checkpoint. The load has then skipped records, whose checksums only a scrub verifies. */
+    /**
+     * Returns whether the store was loaded from a checkpoint. The load has then skipped records, whose checksums only a
+     * scrub verifies.
+     */
     public boolean wasLoaded() {
         return loadedFromFile;
     }
@@ -173,7 +188,10 @@ public final class IndexCheckpoint {
         finishedCompaction = revision;
     }
 
-    /** Returns how long to wait until {@link #step} has work, in nanoseconds, or -1 if it has none before the next flush. */
+    /**
+     * Returns how long to wait until {@link #step} has work, in nanoseconds, or -1 if it has none before the next
+     * flush.
+     */
     public long delayNanos() {
         if (saving != null) return 0;
         var target = backend.stored().checkpointTarget();
@@ -182,8 +200,9 @@ public final class IndexCheckpoint {
         // them.
         if (segments.isEmpty() && finishedCompaction < loadedCompaction) return -1;
         long dueNanos = earliestNanos;
-        if (cost(space.added()) - savedCost < target.intervalBytes())
+        if (cost(space.added()) - savedCost < target.intervalBytes()) {
             dueNanos += MAX_AGE_NANOS + MAX_AGE_NANOS_PER_RECORD * space.recordCount();
+        }
         return Math.max(0, dueNanos - environment.clock().nanoTime());
     }
 
@@ -207,8 +226,8 @@ public final class IndexCheckpoint {
     }
 
     /**
-     * Like {@link #step}, but works on any checkpoint that would otherwise be older than this flushed revision. Returns false once there is
-     * none.
+     * Like {@link #step}, but works on any checkpoint that would otherwise be older than this flushed revision. Returns
+     * false once there is none.
      */
     public boolean stepUpTo(long revision) {
         if (isBelow(revision)) work(revision);
@@ -344,9 +363,10 @@ public final class IndexCheckpoint {
         private KeyChange change(byte[] key, KeyHistory history, int at, int newest) {
             long main = history.main(at);
             int sub = history.sub(at);
-            if (at < newest || history.isTombstone(at))
+            if (at < newest || history.isTombstone(at)) {
                 return new KeyChange(key, main, sub, history.recordBytes(at), 0, 0, 0, 0);
-            if (at == history.size() - 1)
+            }
+            if (at == history.size() - 1) {
                 return new KeyChange(
                         key,
                         main,
@@ -356,9 +376,11 @@ public final class IndexCheckpoint {
                         history.createRevision,
                         history.version,
                         history.lease);
+            }
             // A start replays the next change, because the trailer requires that the store has all that is flushed now.
-            if (history.main(at + 1) <= flushedRevision)
+            if (history.main(at + 1) <= flushedRevision) {
                 return new KeyChange(key, main, sub, history.recordBytes(at), key.length, main, 1, 0);
+            }
             // A crash may lose the next change, and only the record still has the version and the lease of this one.
             var recordKey = RevisionKeys.put(main, sub);
             readBytes += Math.max(history.recordBytes(at), PAGE_BYTES);

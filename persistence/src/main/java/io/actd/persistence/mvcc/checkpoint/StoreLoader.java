@@ -25,7 +25,10 @@ import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Rebuilds the key index from its {@link IndexCheckpoint}, if there is one, and from the later records in revision order (spec FM-66). */
+/**
+ * Rebuilds the key index from its {@link IndexCheckpoint}, if there is one, and from the later records in revision
+ * order (spec FM-66).
+ */
 public final class StoreLoader {
     private static final Logger LOG = LoggerFactory.getLogger(StoreLoader.class);
 
@@ -80,8 +83,9 @@ public final class StoreLoader {
         compactedRevision = RevisionRecords.decodeRevision(backend.get(Bucket.META, RevisionRecords.SCHEDULED));
         finishedRevision = RevisionRecords.decodeRevision(backend.get(Bucket.META, RevisionRecords.FINISHED));
         var placeholder = backend.get(Bucket.META, RevisionRecords.PLACEHOLDER);
-        if (placeholder != null && backend.get(Bucket.KEY, placeholder) != null)
+        if (placeholder != null && backend.get(Bucket.KEY, placeholder) != null) {
             placeholderRevision = RevisionKeys.main(placeholder);
+        }
         restoreCheckpoint();
         for (var listener : listeners) listener.onCompacted(compactedRevision);
         replay();
@@ -117,7 +121,10 @@ public final class StoreLoader {
         }
     }
 
-    /** The index needs only the fields around the value. If those are known, the member can start, and repairs the record afterwards. */
+    /**
+     * The index needs only the fields around the value. If those are known, the member can start, and repairs the
+     * record afterwards.
+     */
     private static byte[] readForIndex(Backend.Cursor records) {
         try {
             return records.value();
@@ -150,8 +157,9 @@ public final class StoreLoader {
         try (var file = new CheckpointFile(disk.openReadOnly(path))) {
             var intact = file.verify();
             if (intact.isEmpty()) throw new IOException("it is damaged");
-            if (!IndexCheckpoint.matches(intact.getLast().trailer(), backend, target, compactedRevision))
+            if (!IndexCheckpoint.matches(intact.getLast().trailer(), backend, target, compactedRevision)) {
                 throw new IOException("it does not match the store");
+            }
             for (var segment : intact) index.addRun(file.chunks(segment));
             segments = intact;
             restore();
@@ -170,8 +178,9 @@ public final class StoreLoader {
             advance(progress, saved.size());
             var history = saved.compacted(finishedRevision);
             if (history == null) return null;
-            for (int at = 0; at < history.size(); at++)
+            for (int at = 0; at < history.size(); at++) {
                 count(history.main(at), storedBytes(key, history.recordBytes(at)));
+            }
             if (history.lease != 0) leases.put(key, history.lease);
             return history;
         });
@@ -182,14 +191,16 @@ public final class StoreLoader {
                 RevisionKeys.start(Math.max(0, finishedRevision)),
                 RevisionKeys.start(finishedRevision + 1))) {
             while (records.next()) {
-                if (RevisionKeys.isTombstone(records.key()))
+                if (RevisionKeys.isTombstone(records.key())) {
                     count(finishedRevision, records.key().length + (records.digest() >>> Integer.SIZE));
+                }
             }
         }
         var trailer = segments.getLast().trailer();
         if (trailer.listenerStates().size() == listeners.size()) {
-            for (int i = 0; i < listeners.size(); i++)
+            for (int i = 0; i < listeners.size(); i++) {
                 listeners.get(i).restore(trailer.listenerStates().get(i));
+            }
         }
         lastMain = trailer.revision();
         restored = all;

@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Computes the hash of the records up to a revision (spec FM-75) from the checksums that the backend keeps, without reading a value.
- * HashKV and compactions use it. A block of records is added in constant time, unless it may have an obsolete record or a tombstone
- * that is due for removal. Its records are then shown to a visitor one by one. Not thread-safe.
+ * Computes the hash of the records up to a revision (spec FM-75) from the checksums that the backend keeps, without
+ * reading a value. HashKV and compactions use it. A block of records is added in constant time, unless it may have an
+ * obsolete record or a tombstone that is due for removal. Its records are then shown to a visitor one by one. Not
+ * thread-safe.
  */
 final class ChecksumScan {
     /** Flushes or other reads may wait for the thread of a step. */

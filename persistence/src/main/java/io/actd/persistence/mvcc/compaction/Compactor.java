@@ -16,8 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the accepted compactions until their records are deleted, and retains the hashes of recently finished ones (spec FM-76).
- * It also starts other hashes, because they depend on the records that compactions have left. Thread-safe.
+ * Queues the accepted compactions until their records are deleted, and retains the hashes of recently finished ones
+ * (spec FM-76). It also starts other hashes, because they depend on the records that compactions have left.
+ * Thread-safe.
  */
 public final class Compactor {
     private static final int MAX_RETAINED_HASHES = 10;
@@ -51,8 +52,9 @@ public final class Compactor {
         this.openReads = openReads;
         this.finishedRevision = loaded.finishedCompaction();
         this.compactedRevision = Math.max(finishedRevision, loaded.scheduledCompaction());
-        if (compactedRevision > finishedRevision)
+        if (compactedRevision > finishedRevision) {
             pending.add(new PhysicalCompaction(this, compactedRevision, finishedRevision, false, loaded.compacted()));
+        }
     }
 
     /** Returns the revision of the last accepted compaction, or -1. It advances before anything is deleted. */

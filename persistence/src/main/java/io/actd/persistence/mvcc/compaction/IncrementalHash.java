@@ -4,8 +4,8 @@ import io.actd.persistence.mvcc.revision.RevisionKeys;
 import java.util.OptionalInt;
 
 /**
- * Computes HashKV (spec FM-75) in steps, concurrently with reads and writes. The result does not depend on how far the last compaction
- * has come. Blocking I/O; not thread-safe.
+ * Computes HashKV (spec FM-75) in steps, concurrently with reads and writes. The result does not depend on how far the
+ * last compaction has come. Blocking I/O; not thread-safe.
  */
 public final class IncrementalHash {
     private final Compactor compactor;

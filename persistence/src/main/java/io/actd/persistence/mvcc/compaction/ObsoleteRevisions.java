@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * The puts that a compaction at some revision makes unreachable, in revision order. They are collected from the subtrees of the index
- * that have any, and sorted in packed runs of about three bytes each. Not thread-safe.
+ * The puts that a compaction at some revision makes unreachable, in revision order. They are collected from the
+ * subtrees of the index that have any, and sorted in packed runs of about three bytes each. Not thread-safe.
  */
 final class ObsoleteRevisions {
     private static final int RUN_LENGTH = 16 << 10;

@@ -9,18 +9,21 @@ import io.actd.persistence.mvcc.space.RecordCount;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the records that a compaction has made unreachable, and hashes the records as they were before (spec FM-67, FM-76). It reads no
- * value, because the index knows which records are unreachable and the backend knows their checksums.
+ * Deletes the records that a compaction has made unreachable, and hashes the records as they were before (spec FM-67,
+ * FM-76). It reads no value, because the index knows which records are unreachable and the backend knows their
+ * checksums.
  *
  * <p>It takes these steps in order:
  *
  * <ol>
- * <li>It brings the {@link IndexCheckpoint} up to the compacted revision, because a start cannot replay records that are deleted.
- * <li>It waits for the open reads of older revisions.
- * <li>It deletes the records in ascending order, so a tombstone outlives the puts that it hides. Each batch is durable. After a crash,
- *     the compaction simply begins again.
- * <li>It records that it is finished (spec C-4, D11).
- * <li>It removes the deleted revisions from the index. Until then, a concurrent {@link IncrementalHash} needs them there.
+ *   <li>It brings the {@link IndexCheckpoint} up to the compacted revision, because a start cannot replay records that
+ *       are deleted.
+ *   <li>It waits for the open reads of older revisions.
+ *   <li>It deletes the records in ascending order, so a tombstone outlives the puts that it hides. Each batch is
+ *       durable. After a crash, the compaction simply begins again.
+ *   <li>It records that it is finished (spec C-4, D11).
+ *   <li>It removes the deleted revisions from the index. Until then, a concurrent {@link IncrementalHash} needs them
+ *       there.
  * </ol>
  */
 public final class PhysicalCompaction {
@@ -40,7 +43,10 @@ public final class PhysicalCompaction {
     private long removedRecords;
     private long indexNanos;
 
-    /** @param keepsHash false if the records are not those that the previous compaction has left, so that the hash would be wrong */
+    /**
+     * @param keepsHash false if the records are not those that the previous compaction has left, so that the hash would
+     *     be wrong
+     */
     PhysicalCompaction(
             Compactor compactor, long revision, long previousCompact, boolean keepsHash, @Nullable RecordCount loaded) {
         this.compactor = compactor;
@@ -77,7 +83,8 @@ public final class PhysicalCompaction {
     }
 
     /**
-     * Works for up to about 50 ms, and deletes at most {@code maxRecords} records. Returns false once the compaction is finished.
+     * Works for up to about 50 ms, and deletes at most {@code maxRecords} records. Returns false once the compaction is
+     * finished.
      *
      * @throws io.actd.persistence.backend.CorruptStoreException if a record that it needs is damaged. The step may be
      *     repeated
@@ -143,8 +150,9 @@ public final class PhysicalCompaction {
         var clock = compactor.environment.clock();
         long start = clock.nanoTime();
         boolean more = true;
-        while (more && clock.nanoTime() - start < ChecksumScan.STEP_NANOS)
+        while (more && clock.nanoTime() - start < ChecksumScan.STEP_NANOS) {
             more = compactor.index.compactNextLeaf(revision);
+        }
         indexNanos += clock.nanoTime() - start;
         return more;
     }

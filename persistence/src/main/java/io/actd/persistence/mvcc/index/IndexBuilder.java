@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a {@link KeyIndex} by merge sort. Changes are sorted in small batches and kept as packed runs. The runs are
- * merged at the end, so each leaf is built only once, whatever the order of the keys. The runs of a checkpoint are sorted already.
+ * merged at the end, so each leaf is built only once, whatever the order of the keys. The runs of a checkpoint are
+ * sorted already.
  *
  * <p>Each run repeats the keys, so the runs can be far larger than the index. Once they reach their limit, the index is
  * built and the remaining changes are inserted one by one. That is slower, but needs no more memory than the member
@@ -77,7 +78,10 @@ public final class IndexBuilder {
         return build((key, history) -> history);
     }
 
-    /** Merges the runs, unless that is done already. Each key passes through {@code filter} once its history is complete. */
+    /**
+     * Merges the runs, unless that is done already. Each key passes through {@code filter} once its history is
+     * complete.
+     */
     public KeyIndex build(KeyHistory.Update filter) {
         if (built != null) return built;
         flushBatch();

@@ -9,8 +9,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers questions from the {@link KeyIndex} alone, without I/O. The index may include a write in progress and a part of a compaction,
- * so a caller on another thread than the writer's must confirm an answer with a validated read. Thread-safe.
+ * Answers questions from the {@link KeyIndex} alone, without I/O. The index may include a write in progress and a part
+ * of a compaction, so a caller on another thread than the writer's must confirm an answer with a validated read.
+ * Thread-safe.
  */
 public final class IndexReader {
     private final KeyIndex index;
@@ -19,7 +20,10 @@ public final class IndexReader {
         this.index = index;
     }
 
-    /** Returns a view of the keys of a range in the latest index, with their changes. What is read from it is not validated. */
+    /**
+     * Returns a view of the keys of a range in the latest index, with their changes. What is read from it is not
+     * validated.
+     */
     public KeySlice keys(KeyRange range) {
         return index.slice(range);
     }
@@ -49,9 +53,7 @@ public final class IndexReader {
         return count;
     }
 
-    /**
-     * Returns the live key in the range with the smallest create revision, or null if there is none.
-     */
+    /** Returns the live key in the range with the smallest create revision, or null if there is none. */
     public @Nullable ByteString firstCreatedKey(KeyRange range) {
         var first = index.slice(range).firstCreatedKey();
         return first == null ? null : ByteString.copyFrom(first);
@@ -63,7 +65,10 @@ public final class IndexReader {
         return last == null ? null : ByteString.copyFrom(last);
     }
 
-    /** Returns the keys that these records of bucket {@code key} belong to, in ascending order. It may visit the whole index, but reads no record. */
+    /**
+     * Returns the keys that these records of bucket {@code key} belong to, in ascending order. It may visit the whole
+     * index, but reads no record.
+     */
     public List<ByteString> keysOf(Collection<byte[]> recordKeys) {
         var wanted = recordKeys.stream().map(ReadRevision::before).collect(Collectors.toSet());
         var revisions = recordKeys.stream().mapToLong(RevisionKeys::main).summaryStatistics();
@@ -71,8 +76,9 @@ public final class IndexReader {
         for (var keys = index.all().ascendingChangedAfter(revisions.getMin() - 1); keys.next(); ) {
             var history = keys.history();
             for (int at = history.find(revisions.getMax()); at >= 0 && history.main(at) >= revisions.getMin(); at--) {
-                if (wanted.contains(new ReadRevision(history.main(at), history.sub(at))))
+                if (wanted.contains(new ReadRevision(history.main(at), history.sub(at)))) {
                     found.add(ByteString.copyFrom(keys.key()));
+                }
             }
         }
         return List.copyOf(found);

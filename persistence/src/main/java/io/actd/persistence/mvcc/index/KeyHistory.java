@@ -153,11 +153,8 @@ public abstract sealed class KeyHistory {
             int high = size - 1;
             while (low < high) {
                 int middle = (low + high) >>> 1;
-                if (main(middle) <= revision) {
-                    low = middle + 1;
-                } else {
-                    high = middle;
-                }
+                if (main(middle) <= revision) low = middle + 1;
+                else high = middle;
             }
             return low - 1;
         }
@@ -221,8 +218,9 @@ public abstract sealed class KeyHistory {
             int position = inChanges(first);
             // Always a copy, because the writer may be appending to the array.
             var rest = Arrays.copyOfRange(changes, 2 * Math.max(0, position), 2 * inChanges(size));
-            if (position >= 0)
+            if (position >= 0) {
                 return new Many(NO_CHUNKS, rest, 0, size - first, liveBytes, createRevision, version, lease);
+            }
             var full = Arrays.copyOfRange(chunks, (first + skipped) / CHUNK, chunks.length);
             return new Many(
                     full, rest, (first + skipped) % CHUNK, size - first, liveBytes, createRevision, version, lease);
@@ -282,7 +280,7 @@ public abstract sealed class KeyHistory {
         if (change.recordBytes() == 0) return existing == null ? null : existing.deleted(main, change.sub());
         // The create revision and the version cannot be derived, because earlier changes may be compacted.
         long created = change.createRevision();
-        if (existing == null)
+        if (existing == null) {
             return new Single(
                     main,
                     change.sub(),
@@ -291,6 +289,7 @@ public abstract sealed class KeyHistory {
                     created,
                     change.version(),
                     change.lease());
+        }
         long word = putWord(change.sub(), change.recordBytes());
         return existing.append(main, word, change.liveBytes(), created, change.version(), change.lease());
     }
@@ -354,7 +353,9 @@ public abstract sealed class KeyHistory {
         return main(size() - 1);
     }
 
-    /** Returns the oldest revision at which a compaction removes a change, or {@link Long#MAX_VALUE} if there is none. */
+    /**
+     * Returns the oldest revision at which a compaction removes a change, or {@link Long#MAX_VALUE} if there is none.
+     */
     final long compactableAt() {
         return size() == 1 ? Long.MAX_VALUE : main(1);
     }
@@ -381,7 +382,9 @@ public abstract sealed class KeyHistory {
         return first == 0 ? this : suffixFrom(first);
     }
 
-    /** Returns the position of the first change that a compaction at this revision keeps, or the size if it keeps none. */
+    /**
+     * Returns the position of the first change that a compaction at this revision keeps, or the size if it keeps none.
+     */
     public final int firstKept(long revision) {
         int newest = find(revision);
         return newest < 0 || isTombstone(newest) ? newest + 1 : newest;

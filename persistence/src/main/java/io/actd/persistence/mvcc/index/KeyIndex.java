@@ -110,7 +110,8 @@ public final class KeyIndex {
     }
 
     /**
-     * Removes the changes that a compaction at this revision makes unreachable from one leaf. Returns false if no leaf has any.
+     * Removes the changes that a compaction at this revision makes unreachable from one leaf. Returns false if no leaf
+     * has any.
      */
     public synchronized boolean compactNextLeaf(long revision) {
         var keys = all().ascendingCompactableAt(revision);

@@ -125,8 +125,9 @@ abstract sealed class KeyNode {
             boolean wasBound = oldCreateRevision == minCreateRevision
                     || (oldCreateRevision != 0 && oldCreateRevision == maxCreateRevision);
             // Keys of one transaction share their create revision, so the next key often keeps the bound in place.
-            if (wasBound && (at + 1 == size() || history(at + 1).createRevision != oldCreateRevision))
+            if (wasBound && (at + 1 == size() || history(at + 1).createRevision != oldCreateRevision)) {
                 return withAggregates(newEntries);
+            }
             var leaf = new Leaf(newEntries);
             leaf.aggregate(this);
             leaf.aggregate(history);
@@ -250,8 +251,9 @@ abstract sealed class KeyNode {
         KeyNode withLeafUpdated(byte[] key, KeyHistory.Update update) {
             int at = childOf(key);
             var child = children[at].withLeafUpdated(key, update);
-            if (child == null)
+            if (child == null) {
                 return keys.length == 1 ? null : withAggregates(removeAt(keys, at), removeAt(children, at));
+            }
             var newChildren = children.clone();
             newChildren[at] = child;
             return withAggregates(keys, newChildren);
@@ -322,7 +324,10 @@ abstract sealed class KeyNode {
     /** Returns a copy with a new history for a key that was added, created or deleted. */
     abstract KeyNode with(byte[] key, KeyHistory history);
 
-    /** Returns a copy in which every key of one leaf is updated, or null if no key is left. It is the leaf that {@link #leafOf} finds. */
+    /**
+     * Returns a copy in which every key of one leaf is updated, or null if no key is left. It is the leaf that
+     * {@link #leafOf} finds.
+     */
     abstract @Nullable KeyNode withLeafUpdated(byte[] key, KeyHistory.Update update);
 
     abstract KeyNode subNode(int lowerBound, int to);

@@ -38,8 +38,8 @@ public final class KeySlice {
 
     /**
      * Counts the keys that existed at a revision, which must not be compacted. Visits only subtrees in which keys were
-     * created or deleted since then. Each page of a list counts at the same revision, and visits only those that have changed since the
-     * previous page.
+     * created or deleted since then. Each page of a list counts at the same revision, and visits only those that have
+     * changed since the previous page.
      */
     public long count(long revision) {
         return count(ReadRevision.of(revision));
@@ -134,8 +134,9 @@ public final class KeySlice {
                     var order = IntStream.rangeClosed(begin, end).boxed();
                     // Newest first. Otherwise, if keys were created in ascending order, every child would improve on
                     // the previous one.
-                    if (!first)
+                    if (!first) {
                         order = order.sorted(Comparator.comparingLong(i -> -branch.children[i].maxCreateRevision));
+                    }
                     for (int i : order.toList()) {
                         visit(branch.children[i], i == begin ? from : null, i == end ? to : null);
                     }
@@ -150,8 +151,8 @@ public final class KeySlice {
     }
 
     /**
-     * Like {@link #ascending()}, but may skip the keys that have only one change, or none after a revision. Its cost depends
-     * on the number of the other keys, and not on the size of the slice.
+     * Like {@link #ascending()}, but may skip the keys that have only one change, or none after a revision. Its cost
+     * depends on the number of the other keys, and not on the size of the slice.
      */
     public Cursor ascendingWithHistoryAfter(long revision) {
         return ascending(node -> node.compactableAt != Long.MAX_VALUE && node.lastChange > revision);

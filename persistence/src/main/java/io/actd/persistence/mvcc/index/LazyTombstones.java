@@ -13,10 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tombstone records of one large range delete, until they are flushed. A tombstone holds only its key, and the index has both
- * that and its revision, so the records are computed from the index. Their sub revisions are consecutive and in key order.
+ * The tombstone records of one large range delete, until they are flushed. A tombstone holds only its key, and the
+ * index has both that and its revision, so the records are computed from the index. Their sub revisions are consecutive
+ * and in key order.
  *
- * <p>A compaction can remove them from the index only after they are flushed. A cursor that is still open then reads them from the backend.
+ * <p>A compaction can remove them from the index only after they are flushed. A cursor that is still open then reads
+ * them from the backend.
  */
 public final class LazyTombstones implements LazyRecords {
     /** One of this many keys is kept, as a place at which a cursor can start. */
@@ -103,8 +105,9 @@ public final class LazyTombstones implements LazyRecords {
 
         /** Returns the deleted key at a position, or null if a compaction has removed it from the index. */
         private byte @Nullable [] findKey(int position) {
-            if (keys == null)
+            if (keys == null) {
                 keys = range.from(samples.get(position / KEYS_PER_SAMPLE)).ascendingChangedAfter(main - 1);
+            }
             while (keys.next()) {
                 var history = keys.history();
                 for (int at = history.find(main); at >= 0 && history.main(at) == main; at--) {

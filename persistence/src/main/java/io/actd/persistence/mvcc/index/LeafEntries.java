@@ -6,15 +6,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a leaf with their histories, in ascending order. Most are packed into one array: that takes a fraction of the memory,
- * and the garbage collector has a few objects to visit for a leaf instead of two for each key.
+ * The keys of a leaf with their histories, in ascending order. Most are packed into one array: that takes a fraction of
+ * the memory, and the garbage collector has a few objects to visit for a leaf instead of two for each key.
  *
  * <pre>
  *   packed = prefix entry*                      the prefix that all keys share
- *   entry  = historyBytes:u8 history suffix     no history unless it {@link KeyHistory#isPackable}; no suffix for a long key
+ *   entry  = historyBytes:u8 history suffix     no history unless it {@link KeyHistory#isPackable};
+ *                                               no suffix for a long key
  * </pre>
  *
- * Only {@link #setHistory} changes this object. It keeps the history unpacked, so that overwriting a key does not copy its leaf.
+ * Only {@link #setHistory} changes this object. It keeps the history unpacked, so that overwriting a key does not copy
+ * its leaf.
  */
 final class LeafEntries {
     private static final byte[][] NO_KEYS = {};

@@ -13,13 +13,14 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map from keys to non-zero numbers that needs about 7 bytes for an entry whose key and value resemble those of its
- * neighbours. Keys are ordered as unsigned bytes. Thread-safe.
+ * A sorted map from keys to non-zero numbers that needs about 7 bytes for an entry whose key and value resemble those
+ * of its neighbours. Keys are ordered as unsigned bytes. Thread-safe.
  */
 public final class PackedKeyMap {
     /*
-     * Entries are packed into small blocks. Each block has a base key, which is not greater than any of its keys, and a base
-     * value. An entry is encoded relative to them and not to the entry before it, so an update replaces one entry's bytes only.
+     * Entries are packed into small blocks. Each block has a base key, which is not greater than any of its keys, and a
+     * base value. An entry is encoded relative to them and not to the entry before it, so an update replaces one
+     * entry's bytes only.
      *
      *   block = baseValue:u64 entry*
      *   entry = sharedBytes:varint suffixBytes:varint suffix (value ^ baseValue):varint
@@ -51,7 +52,10 @@ public final class PackedKeyMap {
         return heapBytes;
     }
 
-    /** Sets the value of a key, or removes the key if the value is 0. Returns the previous value, 0 if there was none. The array must not be modified afterwards. */
+    /**
+     * Sets the value of a key, or removes the key if the value is 0. Returns the previous value, 0 if there was none.
+     * The array must not be modified afterwards.
+     */
     public synchronized long put(byte[] key, long value) {
         var block = blocks.floorEntry(key);
         if (block == null) block = Map.entry(LOWEST, emptyBlock(value));
@@ -95,8 +99,8 @@ public final class PackedKeyMap {
     }
 
     /**
-     * Counts the keys that start with a prefix, without decoding them, and stops once it has reached {@code limit}. The count
-     * includes the other keys of the first and the last block, so it may be a few hundred too high.
+     * Counts the keys that start with a prefix, without decoding them, and stops once it has reached {@code limit}. The
+     * count includes the other keys of the first and the last block, so it may be a few hundred too high.
      */
     public synchronized int estimateCount(byte[] prefix, int limit) {
         int count = 0;
@@ -163,7 +167,9 @@ public final class PackedKeyMap {
         return Arrays.copyOf(out.array(), out.position());
     }
 
-    /** A copy of {@code bytes} with {@code replacement} instead of the bytes from {@code from} to {@code to}, exclusive. */
+    /**
+     * A copy of {@code bytes} with {@code replacement} instead of the bytes from {@code from} to {@code to}, exclusive.
+     */
     static byte[] spliced(byte[] bytes, int from, int to, byte[] replacement) {
         var copy = Arrays.copyOf(bytes, bytes.length - (to - from) + replacement.length);
         System.arraycopy(replacement, 0, copy, from, replacement.length);

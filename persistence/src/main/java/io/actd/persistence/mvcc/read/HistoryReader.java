@@ -58,8 +58,9 @@ public final class HistoryReader implements AutoCloseable {
             for (var change : changes) {
                 long revision = change.event.getKv().getModRevision();
                 if (revision > rest.from.complete()) break;
-                if (revisions.isEmpty() || revisions.getLast().revision() != revision)
+                if (revisions.isEmpty() || revisions.getLast().revision() != revision) {
                     revisions.add(new RevisionEvents(revision, new ArrayList<>()));
+                }
                 revisions.getLast().events().add(change.event);
             }
             return revisions;
@@ -98,8 +99,9 @@ public final class HistoryReader implements AutoCloseable {
         try (var records = scan(span.from, span.to)) {
             for (int scanned = 0; records.next(); scanned++) {
                 var key = records.key();
-                if (scanned == MAX_SCANNED_RECORDS || scannedBytes >= MAX_SCANNED_BYTES)
+                if (scanned == MAX_SCANNED_RECORDS || scannedBytes >= MAX_SCANNED_BYTES) {
                     return ReadRevision.before(key);
+                }
                 var record = records.value();
                 scannedBytes += (long) key.length + record.length;
                 var event = KeyValueDecoder.event(key, KeyValueDecoder.parse(record));
@@ -142,7 +144,10 @@ public final class HistoryReader implements AutoCloseable {
         return txn.reader.compactedRevision.getAsLong() >= revision ? whole : Span.within(revision, first, last);
     }
 
-    /** Returns the encoded size of an event as {@link #withPrevious} returns it. Reads only the index, and is not validated. */
+    /**
+     * Returns the encoded size of an event as {@link #withPrevious} returns it. Reads only the index, and is not
+     * validated.
+     */
     public int sizeWithPrevious(Event event) {
         var previous = new RangeSelection();
         if (!selectPrevious(event, previous)) return event.getSerializedSize();
@@ -173,9 +178,10 @@ public final class HistoryReader implements AutoCloseable {
         var previous = records.fetch(selection).iterator();
         var complete = new ArrayList<>(events);
         for (int i = 0; i < found.length; i++) {
-            if (found[i])
+            if (found[i]) {
                 complete.set(
                         i, events.get(i).toBuilder().setPrevKv(previous.next()).build());
+            }
         }
         return complete;
     }

@@ -17,8 +17,8 @@ public record IndexedKey(KeyValue keyValue, int sub, int recordBytes) {
     static final int MAX_OVERHEAD_BYTES = 40;
 
     /**
-     * Returns whether the index knows the create revision and the version of a put. It has them for the newest change of a key, and
-     * they follow from that for each put since the key was last created.
+     * Returns whether the index knows the create revision and the version of a put. It has them for the newest change
+     * of a key, and they follow from that for each put since the key was last created.
      */
     static boolean isInIndex(KeyHistory history, int at) {
         return version(history, at) > 0;
@@ -28,7 +28,10 @@ public record IndexedKey(KeyValue keyValue, int sub, int recordBytes) {
         return history.version - (history.size() - 1 - at);
     }
 
-    /** Returns the put at a position of a key's history. Reads its record unless it {@link #isInIndex}. The array is retained. */
+    /**
+     * Returns the put at a position of a key's history. Reads its record unless it {@link #isInIndex}. The array is
+     * retained.
+     */
     static IndexedKey of(byte[] key, KeyHistory history, int at, ReadTxn txn) {
         var keyValue = KeyValue.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(key))

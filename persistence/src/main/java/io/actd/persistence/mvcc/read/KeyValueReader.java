@@ -62,7 +62,9 @@ public record KeyValueReader(BufferedBackend backend, RecordCache cache, Environ
         return keyValues;
     }
 
-    /** Like {@link #getAll}, but writes the key-values as the protobuf field with this number, without decoding them. */
+    /**
+     * Like {@link #getAll}, but writes the key-values as the protobuf field with this number, without decoding them.
+     */
     @Nullable
     ByteBuffer writeAll(RangeSelection selection, int field, ByteBuffer encoded) {
 
@@ -78,8 +80,9 @@ public record KeyValueReader(BufferedBackend backend, RecordCache cache, Environ
 
     private void copyIfCached(RangeSelection selection, int at, ByteBuffer target, List<Miss> misses) {
         int bytes = selection.recordBytes(at);
-        if (!cache.copyTo(selection.main(at), selection.sub(at), target, target.position(), bytes))
+        if (!cache.copyTo(selection.main(at), selection.sub(at), target, target.position(), bytes)) {
             misses.add(new Miss(selection.main(at), selection.sub(at), target.slice(target.position(), bytes)));
+        }
     }
 
     /** Reads the records, and caches them if the selection says so. Returns false if one does not exist. */
@@ -88,29 +91,35 @@ public record KeyValueReader(BufferedBackend backend, RecordCache cache, Environ
         // The backend finds a large record through its pointer in memory. A small one is in the database.
         var large = new ArrayList<Miss>();
         var small = new ArrayList<Miss>();
-        for (var miss : misses)
+        for (var miss : misses) {
             (miss.target.remaining() >= BlobBackend.Sizes.DEFAULT.minValueBytes() ? large : small).add(miss);
+        }
         if (!fetchLarge(large, selection.readsAround) || !fetchSmall(small)) return false;
         if (selection.fillsCache) misses.forEach(miss -> cache.put(miss.main, miss.sub, miss.target));
         return true;
     }
 
-    /** Key order is random order in the files. Once several reads have waited for the disk, the remaining ones wait at the same time. */
+    /**
+     * Key order is random order in the files. Once several reads have waited for the disk, the remaining ones wait at
+     * the same time.
+     */
     private boolean fetchLarge(List<Miss> misses, boolean readsAround) {
         var missing = new AtomicBoolean();
         var next = new AtomicInteger();
         for (int slow = 0; next.get() < misses.size() && slow < 2 + next.get() / 4; ) {
             if (fetchTimed(misses.get(next.getAndIncrement()), readsAround, missing)) slow++;
         }
-        if (next.get() < misses.size())
+        if (next.get() < misses.size()) {
             environment.disk().readInParallel(() -> {
                 try {
-                    for (int at = next.getAndIncrement(); at < misses.size(); at = next.getAndIncrement())
+                    for (int at = next.getAndIncrement(); at < misses.size(); at = next.getAndIncrement()) {
                         fetchTimed(misses.get(at), readsAround, missing);
+                    }
                 } finally {
                     next.set(misses.size()); // after a failure, the other threads stop too
                 }
             });
+        }
         return !missing.get();
     }
 
@@ -126,8 +135,9 @@ public record KeyValueReader(BufferedBackend backend, RecordCache cache, Environ
 
     // Makes one pass over the records in storage order, and steps over small gaps instead of seeking.
     private boolean fetchSmall(List<Miss> misses) {
-        if (misses.size() <= MAX_POINT_LOOKUPS)
+        if (misses.size() <= MAX_POINT_LOOKUPS) {
             return misses.stream().allMatch(miss -> miss.fill(backend.get(Bucket.KEY, miss.key())));
+        }
         misses.sort(STORAGE_ORDER);
         var first = misses.getFirst();
         var last = misses.getLast();

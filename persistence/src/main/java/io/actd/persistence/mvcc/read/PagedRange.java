@@ -81,8 +81,8 @@ public final class PagedRange {
     }
 
     /**
-     * Returns the next page of key-values, which ends with the one that reaches {@code maxBytes}. Returns an empty list at the end of
-     * the range. Blocking I/O.
+     * Returns the next page of key-values, which ends with the one that reaches {@code maxBytes}. Returns an empty list
+     * at the end of the range. Blocking I/O.
      */
     public List<KeyValue> next(long maxBytes) {
         return next(Long.MAX_VALUE, maxBytes);
@@ -93,14 +93,18 @@ public final class PagedRange {
         return txn.fetch(select(limit, maxBytes));
     }
 
-    /** Like {@link #next(long, long)}, for the repeated protobuf field with this number. The records are read when it is written. */
+    /**
+     * Like {@link #next(long, long)}, for the repeated protobuf field with this number. The records are read when it is
+     * written.
+     */
     public Encoding nextEncoded(int field, long limit, long maxBytes) {
         return txn.encode(field, select(limit, maxBytes));
     }
 
     /**
-     * Like {@link #next(long)}, but returns only what the index has. It reads a record only for a key that was deleted after the
-     * revision of this range. A page may be empty before the end of the range, because the keys that are left out count too.
+     * Like {@link #next(long)}, but returns only what the index has. It reads a record only for a key that was deleted
+     * after the revision of this range. A page may be empty before the end of the range, because the keys that are left
+     * out count too.
      *
      * @param limit the most keys of this page, at least 1
      * @param size returns the bytes that a key counts, or 0 to leave it out

@@ -8,9 +8,6 @@ package io.actd.persistence.mvcc.read;
  * @param maxRecordBytes the size of the largest
  */
 public record ReadCost(long keyValues, long bytes, long maxRecordBytes) {
-    /**
-     * The minimum cost of a key, which accounts for the time to visit it and the memory of its decoded
-     * form.
-     */
+    /** The minimum cost of a key, which accounts for the time to visit it and the memory of its decoded form. */
     public static final int MIN_KEY_BYTES = 512;
 }

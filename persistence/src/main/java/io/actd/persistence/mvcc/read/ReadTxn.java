@@ -61,7 +61,9 @@ public final class ReadTxn implements AutoCloseable {
         return validated(reader.records.getAll(selection, cachedOnly));
     }
 
-    /** Like {@link #fetch}, for the repeated protobuf field with this number. The records are read when it is written. */
+    /**
+     * Like {@link #fetch}, for the repeated protobuf field with this number. The records are read when it is written.
+     */
     public Encoding encode(int field, RangeSelection selection) {
         long bytes = 0;
         for (int i = 0; i < selection.size(); i++) bytes += PagedRange.Size.fieldBytesOf(selection.recordBytes(i));
@@ -69,7 +71,10 @@ public final class ReadTxn implements AutoCloseable {
                 Math.toIntExact(bytes), buffer -> validated(reader.records.writeAll(selection, field, buffer))));
     }
 
-    /** Returns the result of a read if it is valid. Null stands for a missing record, which only a compaction can explain. */
+    /**
+     * Returns the result of a read if it is valid. Null stands for a missing record, which only a compaction can
+     * explain.
+     */
     <T> T validated(@Nullable T result) {
         if (pinned) reader.openReads.touch(this);
         else if (isCompacted()) throw new ReadCompactedException(oldestRevision);

@@ -7,12 +7,15 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * The records that were last written or read, by revision. A record never changes, so the cache is never stale.
  *
- * <p>The records are in a ring buffer outside the heap, where the garbage collector does not copy them, and a new record
- * overwrites the oldest ones. A hash table has their positions. Positions only grow: a record is intact as long as the end of the
- * buffer is at most one capacity beyond its start. Readers check that after copying, and take no lock. Thread-safe.
+ * <p>The records are in a ring buffer outside the heap, where the garbage collector does not copy them, and a new
+ * record overwrites the oldest ones. A hash table has their positions. Positions only grow: a record is intact as long
+ * as the end of the buffer is at most one capacity beyond its start. Readers check that after copying, and take no
+ * lock. Thread-safe.
  */
 public final class RecordCache {
-    /** The main revision, the sub revision and the length, which precede each record. Records are aligned to this size. */
+    /**
+     * The main revision, the sub revision and the length, which precede each record. Records are aligned to this size.
+     */
     private static final int HEADER_BYTES = 16;
 
     /** The buffer is allocated in segments of this size, when they are first used. */
@@ -81,7 +84,8 @@ public final class RecordCache {
     }
 
     /**
-     * Copies a record to {@code target} at {@code offset}. Returns false if it is not cached, and may then have changed those bytes.
+     * Copies a record to {@code target} at {@code offset}. Returns false if it is not cached, and may then have changed
+     * those bytes.
      *
      * @param length the length of the record, as the index has it
      */
@@ -105,8 +109,9 @@ public final class RecordCache {
             if (position % HEADER_BYTES != 0 || capacity == 0 || !isIntact(position)) continue;
             var header = segments[segment(position)];
             int at = offset(position);
-            if (header.getLong(at) == main && header.getInt(at + 8) == sub && header.getInt(at + 12) == length)
+            if (header.getLong(at) == main && header.getInt(at + 8) == sub && header.getInt(at + 12) == length) {
                 return position;
+            }
         }
         return ABSENT;
     }
@@ -115,7 +120,10 @@ public final class RecordCache {
         return end - position <= capacity;
     }
 
-    /** The unused low bits of a slot. They save most visits to the headers of other records, each of which misses the CPU's cache. */
+    /**
+     * The unused low bits of a slot. They save most visits to the headers of other records, each of which misses the
+     * CPU's cache.
+     */
     private static long tag(long main, int sub) {
         return (main + sub) & (HEADER_BYTES - 1);
     }

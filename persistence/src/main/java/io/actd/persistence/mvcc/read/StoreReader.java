@@ -40,7 +40,9 @@ public final class StoreReader {
         return txn.validated(txn);
     }
 
-    /** Returns a transaction for short reads, which takes no lock and need not be closed. No compaction waits for it. */
+    /**
+     * Returns a transaction for short reads, which takes no lock and need not be closed. No compaction waits for it.
+     */
     public ReadTxn optimisticRead(long oldestRevision) {
         return new ReadTxn(this, oldestRevision, false);
     }
@@ -75,8 +77,9 @@ public final class StoreReader {
             int live = at.liveIn(history);
             if (live >= 0) found++;
             long recordBytes = live < 0 ? 0 : history.recordBytes(live);
-            if (keysOnly && live >= 0 && IndexedKey.isInIndex(history, live))
+            if (keysOnly && live >= 0 && IndexedKey.isInIndex(history, live)) {
                 recordBytes = Math.min(recordBytes, (long) keys.key().length + IndexedKey.MAX_OVERHEAD_BYTES);
+            }
             bytes += Math.max(ReadCost.MIN_KEY_BYTES, recordBytes);
             largest = Math.max(largest, recordBytes);
         }

@@ -11,7 +11,8 @@ import java.util.Iterator;
 import java.util.function.Consumer;
 
 /**
- * What the index needs to know about a stored revision of a key. The last four components matter only for the key's newest change.
+ * What the index needs to know about a stored revision of a key. The last four components matter only for the key's
+ * newest change.
  *
  * @param recordBytes 0 for a deletion
  */

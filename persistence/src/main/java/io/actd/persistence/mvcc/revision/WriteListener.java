@@ -2,7 +2,10 @@ package io.actd.persistence.mvcc.revision;
 
 import com.google.protobuf.ByteString;
 
-/** Follows the changes to the keys of a store. A write calls it on the writer thread, before the key index has the change. */
+/**
+ * Follows the changes to the keys of a store. A write calls it on the writer thread, before the key index has the
+ * change.
+ */
 public interface WriteListener {
     /** Reports that a key is about to get a value of this length. */
     void onPut(ByteString key, int valueBytes);
@@ -21,17 +24,23 @@ public interface WriteListener {
     void onCompacted(long revision);
 
     /**
-     * Returns what a checkpoint of the store should remember about the changes up to this revision, in at most a few hundred kilobytes.
-     * It runs on another thread, while later changes are reported.
+     * Returns what a checkpoint of the store should remember about the changes up to this revision, in at most a few
+     * hundred kilobytes. It runs on another thread, while later changes are reported.
      */
     default byte[] save(long revision) {
         return new byte[0];
     }
 
-    /** Takes the result of {@link #save} when a store is loaded from a checkpoint. Only the later changes are then reported. */
+    /**
+     * Takes the result of {@link #save} when a store is loaded from a checkpoint. Only the later changes are then
+     * reported.
+     */
     default void restore(byte[] saved) {}
 
-    /** Returns whether {@link #onCompacted} visits keys, so that a compaction takes long to apply. Any thread may call this. */
+    /**
+     * Returns whether {@link #onCompacted} visits keys, so that a compaction takes long to apply. Any thread may call
+     * this.
+     */
     default boolean scansOnCompaction() {
         return false;
     }

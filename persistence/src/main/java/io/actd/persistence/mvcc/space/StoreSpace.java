@@ -133,14 +133,17 @@ public final class StoreSpace {
     }
 
     /**
-     * Returns the size of the records that compactions have deleted, and that a thorough {@link #defragment} would free. For the time before the store was
-     * loaded, that is estimated as all space beyond its key-values.
+     * Returns the size of the records that compactions have deleted, and that a thorough {@link #defragment} would
+     * free. For the time before the store was loaded, that is estimated as all space beyond its key-values.
      */
     public long reclaimableBytes() {
         return removedBytes.get() - reclaimedBytes + toleratedBytes;
     }
 
-    /** Returns how much space deleted records may take before the member defragments the store. By default there is no limit. */
+    /**
+     * Returns how much space deleted records may take before the member defragments the store. By default there is no
+     * limit.
+     */
     public long maxWastedBytes() {
         return maxWastedBytes;
     }

@@ -93,7 +93,9 @@ final class BlobBackendTest {
         var end = RecordCodec.uint64(Long.MAX_VALUE);
         for (var block = backend.describe(new byte[0], end);
                 block != null;
-                block = backend.describe(RecordCodec.successor(block.lastKey()), end)) block.appendTo(described);
+                block = backend.describe(RecordCodec.successor(block.lastKey()), end)) {
+            block.appendTo(described);
+        }
         assertEquals(expected.value(), described.value());
     }
 
@@ -221,11 +223,12 @@ final class BlobBackendTest {
 
     private WriteBatch copies(UnaryOperator<ByteString> change) {
         var copies = new WriteBatch();
-        for (var record : backend.damage().records())
+        for (var record : backend.damage().records()) {
             copies.put(
                     Bucket.KEY,
                     record.key,
                     change.apply(model.get(RecordCodec.uint64(record.key))).toByteArray());
+        }
         return copies;
     }
 
@@ -234,8 +237,9 @@ final class BlobBackendTest {
         append(100);
         var file = BLOBS.resolve(disk.list(BLOBS).getFirst());
         disk.onEveryOperation((operation, path) -> {
-            if (operation == SimulatedDisk.Operation.READ && path.equals(file))
+            if (operation == SimulatedDisk.Operation.READ && path.equals(file)) {
                 throw new IOException("Input/output error");
+            }
         });
         var batches = new ArrayList<Integer>();
         backend.damage().setListener(() -> batches.add(backend.repair(copies(value -> value))));

@@ -205,8 +205,9 @@ final class LevelDbBackendTest {
 
     private void copyFiles(String from, String to, String prefix) throws IOException {
         var target = Files.createDirectories(directory.resolve(to));
-        for (var file : directory.resolve(from).toFile().listFiles((parent, name) -> name.startsWith(prefix)))
+        for (var file : directory.resolve(from).toFile().listFiles((parent, name) -> name.startsWith(prefix))) {
             Files.write(target.resolve(file.getName()), Files.readAllBytes(file.toPath()));
+        }
     }
 
     @Test
@@ -275,8 +276,9 @@ final class LevelDbBackendTest {
         var copy = Files.createDirectory(directory.resolve("copy"));
         try (var backend = open()) {
             backend.write(records, true);
-            for (var file : directory.resolve("db").toFile().listFiles((parent, name) -> !name.endsWith(".log")))
+            for (var file : directory.resolve("db").toFile().listFiles((parent, name) -> !name.endsWith(".log"))) {
                 Files.copy(file.toPath(), copy.resolve(file.getName()));
+            }
         }
         try (var withoutLogs = LevelDbBackend.open(copy, Clock.system(), new SystemDisk(), Optional.empty())) {
             for (int i = 0; i < 5; i++) assertArrayEquals(value, withoutLogs.get(Bucket.KEY, bytes("k" + i)));

@@ -100,8 +100,9 @@ final class SplitBackendTest {
         var copy = new HashMap<Path, byte[]>();
         try (var store = open()) {
             store.write(puts(1, 2), true);
-            for (var file : directory.toFile().listFiles(File::isFile))
+            for (var file : directory.toFile().listFiles(File::isFile)) {
                 copy.put(file.toPath(), Files.readAllBytes(file.toPath()));
+            }
             var accepted = new WriteBatch();
             accepted.put(Bucket.META, RecordCodec.utf8("scheduledCompactRev"), new byte[] {2});
             store.write(accepted, true);

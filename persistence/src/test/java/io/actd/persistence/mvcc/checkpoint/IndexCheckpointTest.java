@@ -45,8 +45,9 @@ final class IndexCheckpointTest {
     }
 
     private static void put(RecoverableStore member, int from, int to, int valueBytes) {
-        for (int i = from; i < to; i++)
+        for (int i = from; i < to; i++) {
             member.apply(new Command(List.of(new Op(key(i), ByteString.copyFrom(new byte[valueBytes]), i % 3)), 0));
+        }
         member.flush();
     }
 
@@ -160,8 +161,9 @@ final class IndexCheckpointTest {
         put(member, 0, KEYS, 300);
         var flushed = state();
         int logged = member.log.size();
-        for (int i = 0; i < 100; i++)
+        for (int i = 0; i < 100; i++) {
             member.apply(new Command(List.of(new Op(key(i), i % 2 == 0 ? null : ByteString.EMPTY, 7)), 0));
+        }
         files.saveCheckpoint(member.store);
 
         member.log.subList(logged, member.log.size()).clear();
@@ -178,8 +180,9 @@ final class IndexCheckpointTest {
         put(member, 0, KEYS, 300);
         long revision = member.store.revision();
         // The first step ends early, because it has to read the records that these unflushed writes have replaced.
-        for (int i = 0; i < KEYS; i++)
+        for (int i = 0; i < KEYS; i++) {
             member.apply(new Command(List.of(new Op(key(i), i % 2 == 0 ? null : ByteString.EMPTY, 7)), 0));
+        }
         member.store.checkpoint().step();
         assertEquals(-1, member.store.checkpoint().revision());
         member.flush();
@@ -199,8 +202,9 @@ final class IndexCheckpointTest {
             put(member, 0, round % 2 == 0 ? 50 : 1100, 300);
             var left = new AtomicInteger(round / 2);
             files.disk.onEveryOperation((operation, path) -> {
-                if (path.startsWith(StoreFiles.CHECKPOINT.getParent()) && left.decrementAndGet() < 0)
+                if (path.startsWith(StoreFiles.CHECKPOINT.getParent()) && left.decrementAndGet() < 0) {
                     throw new IOException("injected");
+                }
             });
             compact();
             files.disk.onEveryOperation((operation, path) -> {});

@@ -21,8 +21,9 @@ final class CompactorTest {
     void compactionsFasterThanTheyRun_queueStaysBounded() {
         for (int i = 0; i < 3 * Compactor.MAX_PENDING; i++) {
             var txn = store.write();
-            for (int key = 0; key < 10; key++)
+            for (int key = 0; key < 10; key++) {
                 txn.put(ByteString.copyFromUtf8("k" + key), ByteString.copyFromUtf8("v"), 0);
+            }
             txn.commit();
             assertNull(store.compact(store.revision()));
         }

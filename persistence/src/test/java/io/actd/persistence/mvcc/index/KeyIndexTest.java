@@ -97,7 +97,10 @@ class KeyIndexTest {
         return live;
     }
 
-    /** Keys are prefixes of each other, have bytes above 127, and lie on both sides of the longest length that is packed. */
+    /**
+     * Keys are prefixes of each other, have bytes above 127, and lie on both sides of the longest length that is
+     * packed.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, LeafEntries.MAX_PACKED_KEY_BYTES - 6, 5_000})
     void packing_keepsEveryKeyAndNumber(int sharedBytes) {
@@ -107,8 +110,9 @@ class KeyIndexTest {
             int shared = random.nextInt(20) == 0 ? 0 : sharedBytes;
             var key = new byte[shared + 1 + random.nextInt(9)];
             for (int i = shared; i < key.length; i++) key[i] = (byte) (random.nextInt(3) - 1);
-            if (random.nextInt(3) == 0 && puts.remove(key) != null) index.delete(key, revision, 0);
-            else
+            if (random.nextInt(3) == 0 && puts.remove(key) != null) {
+                index.delete(key, revision, 0);
+            } else {
                 puts.put(
                         key,
                         newest(index.put(
@@ -118,6 +122,7 @@ class KeyIndexTest {
                                 random.nextInt(1 << 28),
                                 0,
                                 random.nextBoolean() ? 0 : random.nextLong())));
+            }
             if (!puts.containsKey(key) || random.nextBoolean()) compact(revision + 1);
         }
         var all = index.all().ascending();
@@ -157,8 +162,9 @@ class KeyIndexTest {
         }
         var loaded = builder.build();
         for (int i = 0; i < 2000; i++) {
-            for (var either : List.of(index, loaded))
+            for (var either : List.of(index, loaded)) {
                 either.put(bytes((i % 2 == 0 ? "a" : "k") + i * 97), end, i, 10, 0, 0);
+            }
         }
         for (var all = index.all().ascending(); all.next(); ) {
             assertEquals(newest(all.history()), newest(loaded.get(all.key())));

@@ -76,8 +76,9 @@ final class ConcurrentReadsTest {
             if (i % 5 == 4) {
                 txn.delete(ALL);
             } else {
-                for (int k = 0; k < KEYS; k++)
+                for (int k = 0; k < KEYS; k++) {
                     txn.put(ByteString.copyFromUtf8("k" + k), ByteString.copyFromUtf8("v"), 0);
+                }
             }
             assertEquals(i + 2, txn.commit());
             if (i % 50 == 49) store.compact(store.revision() - 20);

@@ -131,8 +131,9 @@ final class PagedRangeTest {
                 (key, lease) -> {});
         var hot = ByteString.copyFromUtf8("hot");
         var txn = cached.write();
-        for (int i = 0; i < 1_000; i++)
+        for (int i = 0; i < 1_000; i++) {
             txn.put(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(new byte[1_000]), 0);
+        }
         txn.put(hot, hot, 0);
         long revision = txn.commit();
 
@@ -153,8 +154,9 @@ final class PagedRangeTest {
                 new Failpoints());
         var large = MvccStore.load(blobs, environment, 0, (key, lease) -> {});
         var txn = large.write();
-        for (int i = 1_000; i < 2_000; i++)
+        for (int i = 1_000; i < 2_000; i++) {
             txn.put(ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(new byte[1_000]), 0);
+        }
         long revision = txn.commit();
         Objects.requireNonNull(blobs.beginFlush(() -> true)).run();
         while (blobs.stored().loadPointers()) {}

@@ -13,8 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Lincheck explores the interleavings of a read with a put into a full cache. That checks the order of the accesses that the
- * cache's fences preserve. Lincheck assumes sequential consistency, so it does not notice a missing fence as such.
+ * Lincheck explores the interleavings of a read with a put into a full cache. That checks the order of the accesses
+ * that the cache's fences preserve. Lincheck assumes sequential consistency, so it does not notice a missing fence as
+ * such.
  */
 @Tag("slow")
 class RecordCacheConcurrencyTest {

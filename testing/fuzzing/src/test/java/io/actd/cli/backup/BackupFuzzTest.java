@@ -27,7 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An input is a change file. It is read as finished and as unfinished, with the checksums of the original and with its own. */
+/**
+ * An input is a change file. It is read as finished and as unfinished, with the checksums of the original and with its
+ * own.
+ */
 class BackupFuzzTest extends FuzzTarget {
     private static final long FIRST_REVISION = 3;
     private static final List<ChangeRecord> RECORDS = Stream.<Message>of(

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** An input is the value of an event, a snapshot and a durable state. It has a problem, or objects of a bounded size. */
+/**
+ * An input is the value of an event, a snapshot and a durable state. It has a problem, or objects of a bounded size.
+ */
 class PekkoFuzzTest extends FuzzTarget {
     private static final List<ByteString> KEYS = Stream.of(
                     "journal/a\0event/" + "0".repeat(16), "snapshot/a\0" + "0".repeat(16), "state/a")
@@ -23,8 +25,9 @@ class PekkoFuzzTest extends FuzzTarget {
     protected List<byte[]> seeds() throws IOException {
         var seeds = new ArrayList<byte[]>();
         var fixture = PekkoFuzzTest.class.getResourceAsStream("/pekko-application.json");
-        for (var value : new ObjectMapper().readTree(fixture).findValues("value"))
+        for (var value : new ObjectMapper().readTree(fixture).findValues("value")) {
             if (accepts(value.binaryValue())) seeds.add(value.binaryValue());
+        }
         return seeds;
     }
 
@@ -37,8 +40,9 @@ class PekkoFuzzTest extends FuzzTarget {
                     .orElse(null);
             if (decoded == null) continue;
             assertTrue(decoded.getPekkoObjectsCount() <= PekkoDecoder.MAX_EVENTS);
-            for (var object : decoded.getPekkoObjectsList())
+            for (var object : decoded.getPekkoObjectsList()) {
                 assertTrue(object.getData().size() <= PekkoDecoder.MAX_DATA_BYTES);
+            }
             accepted |= decoded.getProblem().isEmpty();
         }
         return accepted;

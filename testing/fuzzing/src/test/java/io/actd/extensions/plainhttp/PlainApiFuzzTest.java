@@ -21,7 +21,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends HTTP/1.1 to a member. An input has the method and the target after the API's path, header lines, an empty line and the body. */
+/**
+ * Sends HTTP/1.1 to a member. An input has the method and the target after the API's path, header lines, an empty line
+ * and the body.
+ */
 class PlainApiFuzzTest extends FuzzTarget {
     private static final Pattern INPUT = Pattern.compile("(?s)(\\w+) ([^\n]*)(.*?)(?:\n\n(.*))?");
     private static final Pattern ETAG = Pattern.compile("(?i)etag: \"(\\d+)\"");

@@ -26,7 +26,10 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
-/** An input is a segment. As it is, it may yield only what was written. With repaired checksums, it must yield a consistent log. */
+/**
+ * An input is a segment. As it is, it may yield only what was written. With repaired checksums, it must yield a
+ * consistent log.
+ */
 class WalFuzzTest extends FuzzTarget {
     private static final Path DIRECTORY = Path.of("/data/wal");
     private static final Path SEGMENT = DIRECTORY.resolve(SegmentName.FIRST.toString());

@@ -28,7 +28,10 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** An input is a snapshot without its checksums. It is received with those of the original and with its own, and then loaded. */
+/**
+ * An input is a snapshot without its checksums. It is received with those of the original and with its own, and then
+ * loaded.
+ */
 class PeerSnapshotFuzzTest extends FuzzTarget {
     private static final Environment ENVIRONMENT =
             new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());

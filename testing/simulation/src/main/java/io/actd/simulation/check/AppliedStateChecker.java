@@ -98,9 +98,10 @@ public final class AppliedStateChecker {
         var hashes = new TreeMap<Long, Integer>();
         for (var span = Span.of(from, store.revision()); !span.isEmpty(); ) {
             var page = store.reader().history(from, false).read(span, event -> 1, Long.MAX_VALUE);
-            for (var change : page.changes())
+            for (var change : page.changes()) {
                 hashes.merge(
                         change.event().getKv().getModRevision(), change.event().hashCode(), (a, b) -> 31 * a + b);
+            }
             span = page.rest();
         }
         hashes.forEach((revision, hash) -> checkRevision(name, revision, hash));
@@ -108,15 +109,17 @@ public final class AppliedStateChecker {
 
     void checkState(String name, long index, State state) {
         var other = states.putIfAbsent(index, new Observation<>(state, name));
-        if (other != null && !other.value().equals(state))
+        if (other != null && !other.value().equals(state)) {
             onViolation.accept("STATE_MACHINE_SAFETY at index " + index + " " + name + " has " + state + ", but "
                     + other.member() + " had " + other.value());
+        }
     }
 
     void checkRevision(String name, long revision, int events) {
         var other = changes.putIfAbsent(revision, new Observation<>(events, name));
-        if (other != null && other.value() != events)
+        if (other != null && other.value() != events) {
             onViolation.accept("STATE_MACHINE_SAFETY revision " + revision + " of " + name + " differs from that of "
                     + other.member());
+        }
     }
 }

@@ -26,9 +26,11 @@ public final class CoverageCounters {
     /** Returns how often each kind of event occurred; kinds that never did are absent. */
     public static Map<CoverageEvent, Long> of(History history, List<LeaseHistory> leases) {
         var counters = new CoverageCounters();
-        for (var event : history.log())
-            if (event.getType() == Event.EventType.DELETE)
+        for (var event : history.log()) {
+            if (event.getType() == Event.EventType.DELETE) {
                 counters.deletions.add(event.getKv().getModRevision());
+            }
+        }
         history.operations().forEach(counters::add);
         history.watches().forEach(counters::add);
         leases.forEach(counters::add);
@@ -58,9 +60,11 @@ public final class CoverageCounters {
     }
 
     private void countSuccess(Message request, boolean serializable) {
-        if (serializable) count(CoverageEvent.SERIALIZABLE_READ_SERVED);
-        else if (request instanceof RangeRequest) count(CoverageEvent.READ_SERVED);
-        else if (request instanceof CompactionRequest compaction) {
+        if (serializable) {
+            count(CoverageEvent.SERIALIZABLE_READ_SERVED);
+        } else if (request instanceof RangeRequest) {
+            count(CoverageEvent.READ_SERVED);
+        } else if (request instanceof CompactionRequest compaction) {
             count(CoverageEvent.COMPACTED);
             if (deletions.contains(compaction.getRevision())) count(CoverageEvent.COMPACTED_AT_TOMBSTONE);
         }

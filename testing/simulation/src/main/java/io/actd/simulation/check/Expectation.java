@@ -17,7 +17,9 @@ public record Expectation(
      */
     public record Observation(MembershipState membership, long revision, long started) {}
 
-    /** The members match this pattern, in the format of {@link MembershipState#toString}, whose parentheses are literal. */
+    /**
+     * The members match this pattern, in the format of {@link MembershipState#toString}, whose parentheses are literal.
+     */
     public static Expectation members(int atSeconds, String pattern) {
         var regex = pattern.replace("(", "\\(").replace(")", "\\)");
         return new Expectation(atSeconds, atSeconds, "members " + pattern, (from, to) -> to.membership()

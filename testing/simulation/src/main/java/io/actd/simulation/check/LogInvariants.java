@@ -81,8 +81,9 @@ final class LogInvariants {
         /** The hard state never regresses; otherwise a valid snapshot record could become invalid (D17). */
         private void checkHardState(WalBatch batch) {
             var regression = written.describeRegression(batch.hardState());
-            if (!regression.isEmpty())
+            if (!regression.isEmpty()) {
                 onViolation.accept("HARD_STATE_MONOTONIC " + Long.toHexString(member) + " " + regression);
+            }
         }
 
         void markDurable() {
@@ -95,10 +96,12 @@ final class LogInvariants {
             if (!resumed) resume();
             if (logs.size() > 1) {
                 if (!written.covers(entry)) appliedAhead++;
-            } else if (!written.covers(entry))
+            } else if (!written.covers(entry)) {
                 onViolation.accept("WRITTEN_BEFORE_APPLIED " + Long.toHexString(member) + " has applied " + entry
                         + " with a " + written);
-            else if (inFlight != null && inFlight.entries().stream().anyMatch(e -> e.id().equals(entry))) markDurable();
+            } else if (inFlight != null && inFlight.entries().stream().anyMatch(e -> e.id().equals(entry))) {
+                markDurable();
+            }
         }
 
         /** A vote that was sent to a peer is durable (§5.2). */
@@ -117,8 +120,9 @@ final class LogInvariants {
             }
             // While the response waited for the disk, a later leader may have replaced the entries with fewer.
             boolean overwritten = written.at(written.lastIndex()).term() > response.term();
-            if (response.matchIndex() > written.lastIndex() && !overwritten)
+            if (response.matchIndex() > written.lastIndex() && !overwritten) {
                 onViolation.accept("DURABLE_BEFORE_SENT " + response + " by " + written);
+            }
         }
 
         private boolean reachesInFlightBatch(long index) {
@@ -208,20 +212,22 @@ final class LogInvariants {
         var fingerprint = new EntryFingerprint(
                 previous, entry.type(), Arrays.hashCode(entry.payload().bytes()));
         var before = fingerprints.putIfAbsent(entry.id(), fingerprint);
-        if (before != null && !before.equals(fingerprint))
+        if (before != null && !before.equals(fingerprint)) {
             onViolation.accept("LOG_MATCHING two entries " + entry.id() + ": " + before + " and " + fingerprint);
+        }
     }
 
     /**
-     * Leader Completeness (§5.4.3): entries committed in an earlier term are in the log of every later leader. By Log Matching,
-     * the entries before the first entry of a term are those of the leader of that term.
+     * Leader Completeness (§5.4.3): entries committed in an earlier term are in the log of every later leader. By Log
+     * Matching, the entries before the first entry of a term are those of the leader of that term.
      */
     private void checkCompleteness(WrittenLog log, EntryId firstOfTerm) {
         for (var known : committed.headMap(firstOfTerm.term()).entrySet()) {
             var last = known.getValue();
-            if (last.index() >= firstOfTerm.index() || !log.covers(last))
+            if (last.index() >= firstOfTerm.index() || !log.covers(last)) {
                 onViolation.accept("LEADER_COMPLETENESS " + firstOfTerm + " follows in " + log + ", but " + last
                         + " was committed in term " + known.getKey());
+            }
         }
     }
 }

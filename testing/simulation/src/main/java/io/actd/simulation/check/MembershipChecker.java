@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Checks each change of a managed membership when the first member has applied it, and that all members are of one cluster. */
+/**
+ * Checks each change of a managed membership when the first member has applied it, and that all members are of one
+ * cluster.
+ */
 public final class MembershipChecker {
     private final List<Host> hosts;
     private final Consumer<MembershipEvent> onEvent;
@@ -47,9 +50,10 @@ public final class MembershipChecker {
             var from = observe();
             process.after(
                     TimeUnit.SECONDS.toNanos(expectation.toSeconds() - expectation.fromSeconds()), "expect", () -> {
-                        if (!expectation.holds().test(from, observe()))
+                        if (!expectation.holds().test(from, observe())) {
                             onViolation.accept("EXPECTED %s at %d s, but %s follows %s"
                                     .formatted(expectation.description(), expectation.toSeconds(), observe(), from));
+                        }
                     });
         });
     }
@@ -68,8 +72,9 @@ public final class MembershipChecker {
             if (api == null) continue;
             revision = Math.max(revision, api.state().store().revision());
             if (incarnation == 0) incarnation = api.disk().incarnation().id();
-            if (incarnation != api.disk().incarnation().id())
+            if (incarnation != api.disk().incarnation().id()) {
                 onViolation.accept("ONE_CLUSTER " + host.name() + " runs a second cluster");
+            }
         }
         var before = state;
         state = before.orNewer(hosts);
@@ -90,22 +95,26 @@ public final class MembershipChecker {
                 .anyMatch(member -> member.getIsLearner() && !before.isDrained(member.getName()));
         var change = " " + action + " of " + event.getName() + " in " + before;
         boolean isMoving = before.voters().size() % 2 == 0;
-        if (action == Action.DEMOTE && surplus <= 0 && (isMoving || !hasSuccessor))
+        if (action == Action.DEMOTE && surplus <= 0 && (isMoving || !hasSuccessor)) {
             onViolation.accept("VOTERS_KEPT" + change);
-        if (action == Action.REMOVE && before.voters().contains(event.getMemberId()))
+        }
+        if (action == Action.REMOVE && before.voters().contains(event.getMemberId())) {
             onViolation.accept("VOTERS_KEPT" + change);
+        }
         if (action == Action.PROMOTE && surplus > 0) onViolation.accept("ONE_MOVE_AT_A_TIME" + change);
         boolean restoresVote = action == Action.PROMOTE
                 && surplus < 0
                 && ManagedTable.replacesLostDisk(before.managed(), event.getMemberId());
-        if (before.managed().getSettings().getPaused() && before.managed().getMovingFrom() == 0 && !restoresVote)
+        if (before.managed().getSettings().getPaused() && before.managed().getMovingFrom() == 0 && !restoresVote) {
             onViolation.accept("PAUSE_HOLDS" + change);
+        }
     }
 
     private void record(MembershipEvent event) {
         var action = event.getAction();
-        if ((action == Action.JOIN || action == Action.PROMOTE) && drained.contains(event.getName()))
+        if ((action == Action.JOIN || action == Action.PROMOTE) && drained.contains(event.getName())) {
             onViolation.accept("DRAINED_STAYS_OUT " + action + " of " + event.getName());
+        }
         switch (action) {
             case DRAIN -> drained.add(event.getName());
             case CANCEL_DRAIN -> drained.remove(event.getName());

@@ -19,15 +19,17 @@ public final class MembershipGoal {
             if (state.isDrained(host.name())) return host.name() + " is drained but has not exited";
             if (host.api() == null
                     || host.isStopping()
-                    || state.members().stream().noneMatch(member -> member.getID() == host.memberId()))
+                    || state.members().stream().noneMatch(member -> member.getID() == host.memberId())) {
                 return host.name() + " is not a serving member";
+            }
         }
         for (var host : running) {
             var advertised = List.of(host.addresses().advertised());
             if (state.members().stream()
                     .noneMatch(member -> member.getID() == host.memberId()
-                            && member.getPeerURLsList().equals(advertised)))
+                            && member.getPeerURLsList().equals(advertised))) {
                 return "the peer URL of " + host.name() + " is not recorded";
+            }
         }
         if (state.members().size() != running.size()) return "a dead member remains";
         if (state.voters().size() != state.wantedVoters()) return state.wantedVoters() + " voters are wanted";
@@ -42,12 +44,14 @@ public final class MembershipGoal {
                         .noneMatch(host -> host.isLeader() && host.zone().equals(leaderZone));
         for (var host : running) {
             if (failures(state, host) >= MAX_FAILURES) continue;
-            if (!state.isVoter(host) && Collections.frequency(zones, host.zone()) + 1 < most)
+            if (!state.isVoter(host) && Collections.frequency(zones, host.zone()) + 1 < most) {
                 return "the voters are in zones " + zones + ", but " + host.name() + " is in " + host.zone();
+            }
             if (leaderElsewhere
                     && host.zone().equals(leaderZone)
-                    && (state.isVoter(host) || !zones.contains(leaderZone)))
+                    && (state.isVoter(host) || !zones.contains(leaderZone))) {
                 return host.name() + " could lead from the preferred zone";
+            }
         }
         return "";
     }

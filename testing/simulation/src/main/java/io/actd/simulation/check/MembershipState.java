@@ -24,8 +24,9 @@ public record MembershipState(List<Member> members, ManagedMembership managed) {
             var api = host.openedApi();
             if (api == null) continue;
             var managed = ManagedTable.of(api).get();
-            if (managed.getVersion() > newest.version())
+            if (managed.getVersion() > newest.version()) {
                 newest = new MembershipState(api.state().members().all(), managed);
+            }
         }
         return newest;
     }

@@ -81,8 +81,9 @@ public final class RaftInvariants {
     void onStatus(String name, long member, RaftStatus status, long applied, LongSupplier appliedTerm) {
         var observed = last.computeIfAbsent(name, any -> new LastObserved());
         if (observed.status == null) observed.applied = maxCommitIndices.getOrDefault(member, 0L);
-        if (applied < observed.applied)
+        if (applied < observed.applied) {
             onViolation.accept("APPLIED_MONOTONIC " + name + ": " + applied + " after " + observed.applied);
+        }
         if (!status.equals(observed.status)) onStatusChanged(name, member, observed.status, status);
         observed.status = status;
         if (applied == observed.applied) return;
@@ -92,11 +93,13 @@ public final class RaftInvariants {
 
     private void onStatusChanged(String name, long member, @Nullable RaftStatus before, RaftStatus status) {
         checkTerm(member, status.term());
-        if (before != null && status.term() < before.term())
+        if (before != null && status.term() < before.term()) {
             onViolation.accept("STATUS_MONOTONIC " + name + ": " + before + ", then " + status);
+        }
         long maxCommitIndex = maxCommitIndices.merge(member, status.commitIndex(), Math::max);
-        if (status.commitIndex() < maxCommitIndex)
+        if (status.commitIndex() < maxCommitIndex) {
             onViolation.accept("COMMIT_MONOTONIC " + name + ": " + maxCommitIndex + ", then " + status);
+        }
         if (status.isLeader()) checkLeader(status.term(), member);
     }
 
@@ -106,12 +109,16 @@ public final class RaftInvariants {
     private void checkLeader(long term, long member) {
         var other = leaders.putIfAbsent(term, member);
         if (other == null) onLeaderElected.accept(member);
-        if (other != null && other != member)
+        if (other != null && other != member) {
             onViolation.accept("ELECTION_SAFETY term " + term + " is led by " + Long.toHexString(other) + " and "
                     + Long.toHexString(member));
+        }
     }
 
-    /** Adds the number of leader changes, replaced entries, installed snapshots and resumed transfers to {@code coverage}. */
+    /**
+     * Adds the number of leader changes, replaced entries, installed snapshots and resumed transfers to
+     * {@code coverage}.
+     */
     public void addTo(Map<CoverageEvent, Long> coverage) {
         coverage.put(CoverageEvent.LEADER_CHANGED, leaderChanges());
         coverage.putAll(transfers);
@@ -153,8 +160,9 @@ public final class RaftInvariants {
      */
     private void checkTerm(long member, long term) {
         long before = termsAtStart.getOrDefault(member, 0L);
-        if (term < before)
+        if (term < before) {
             onViolation.accept("TERM_MONOTONIC " + Long.toHexString(member) + ": " + term + " after " + before);
+        }
     }
 
     private void onTermSent(long member, long term) {
@@ -167,17 +175,20 @@ public final class RaftInvariants {
         if (message instanceof PeerMessage.Protobuf ack
                 && ack.envelope().hasSnapshotAck()
                 && !ack.envelope().getSnapshotAck().getResumeAfter().isEmpty()) {
-            if (ack.envelope().getSnapshotAck().getComplete())
+            if (ack.envelope().getSnapshotAck().getComplete()) {
                 transfers.merge(CoverageEvent.TRANSFER_RESUMED, 1L, Long::sum);
-            if (!ack.envelope().getSnapshotAck().getError().isEmpty())
+            }
+            if (!ack.envelope().getSnapshotAck().getError().isEmpty()) {
                 transfers.merge(CoverageEvent.RESUMED_TRANSFER_REJECTED, 1L, Long::sum);
+            }
         }
         if (!(message instanceof PeerMessage.Raft raft)) return;
         switch (raft.message()) {
             case Message.RequestVoteResponse response -> {
                 if (!response.preVote()) onTermSent(response.from(), response.term());
-                if (response.granted() && !response.preVote())
+                if (response.granted() && !response.preVote()) {
                     checkVote(response.from(), response.term(), response.to());
+                }
             }
             case Message.RequestVote request -> {
                 if (!request.preVote()) {
@@ -201,8 +212,9 @@ public final class RaftInvariants {
     private void checkVote(long voter, long term, long candidate) {
         logs.onVote(voter, term, candidate);
         var before = votes.putIfAbsent(new Vote(term, voter), candidate);
-        if (before != null && before != candidate)
+        if (before != null && before != candidate) {
             onViolation.accept("ONE_VOTE_PER_TERM " + Long.toHexString(voter) + " voted in term " + term + " for "
                     + Long.toHexString(before) + " and " + Long.toHexString(candidate));
+        }
     }
 }

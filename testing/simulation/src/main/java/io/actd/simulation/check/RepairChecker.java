@@ -23,7 +23,10 @@ public final class RepairChecker {
         this.onViolation = onViolation;
     }
 
-    /** Checks an event of a member. The simulation never damages the last copy of a record, but random I/O errors may hide it. */
+    /**
+     * Checks an event of a member. The simulation never damages the last copy of a record, but random I/O errors may
+     * hide it.
+     */
     public void onEvent(Host host, MemberEvent event) {
         switch (event) {
             case MemberEvent.RecordsRepaired repaired -> count(CoverageEvent.RECORDS_REPAIRED);
@@ -42,9 +45,10 @@ public final class RepairChecker {
             var api = host.openedApi();
             if (api == null || api.serviceStatus().storeFault() != Problem.AWAITS_REPAIR) waiting.remove(host);
             else if (waiting.add(host)) count(CoverageEvent.APPLIER_AWAITED_REPAIR);
-            if (api != null && api.state().isCorrupt() && !host.disk().wasCorrupted() && !host.hasHadIoErrors())
+            if (api != null && api.state().isCorrupt() && !host.disk().wasCorrupted() && !host.hasHadIoErrors()) {
                 onViolation.accept("STORE_KEPT " + host.name() + " has given up an intact store: "
                         + api.state().store().damage().corruption());
+            }
         }
     }
 

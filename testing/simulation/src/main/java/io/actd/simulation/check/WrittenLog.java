@@ -94,8 +94,9 @@ final class WrittenLog {
         if (inFlight != null && recovered.start.equals(newStart(inFlight))) return "";
         if (recovered.start.index() < start.index()) return "the start " + start + ", found " + recovered.start;
         for (long index = recovered.start.index(); index < endOfUnaffectedEntries(inFlight); index++) {
-            if (index > recovered.lastIndex() || !recovered.at(index).equals(at(index)))
+            if (index > recovered.lastIndex() || !recovered.at(index).equals(at(index))) {
                 return at(index) + ", found " + recovered;
+            }
         }
         return "";
     }

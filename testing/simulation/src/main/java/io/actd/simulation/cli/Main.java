@@ -196,9 +196,10 @@ public final class Main implements Callable<Integer> {
         var subset = subset(plan);
         var reduced = plan.subset(subset);
         @Nullable Consumer<String> lines = trace ? System.out::println : null;
-        if (trace)
+        if (trace) {
             subset.faults()
                     .forEach(i -> System.out.println(i + ": " + plan.faults().get(i)));
+        }
         var report = Simulation.run(reduced, lines);
         print(report);
         if (!twice) return report.ok();

@@ -14,9 +14,10 @@ import io.actd.testkit.check.KeyRange;
 import java.util.ArrayList;
 
 /**
- * Floods a member with requests of one kind at a time, and sometimes vanishes before the responses. The {@link LivenessChecker}
- * and the lease checks make no allowance for it, so the other clients must be served as usual. Its writes go through the log but
- * change nothing, because a history with so many concurrent writes could not be checked.
+ * Floods a member with requests of one kind at a time, and sometimes vanishes before the responses. The
+ * {@link LivenessChecker} and the lease checks make no allowance for it, so the other clients must be served as usual.
+ * Its writes go through the log but change nothing, because a history with so many concurrent writes could not be
+ * checked.
  */
 public final class Aggressor extends Client {
     private static final long PAUSE_NANOS = 15_000_000_000L;
@@ -60,8 +61,9 @@ public final class Aggressor extends Client {
 
     private void flood(Host host, int count, Message request) {
         var cancellations = new ArrayList<Runnable>();
-        for (int i = 0; i < count; i++)
+        for (int i = 0; i < count; i++) {
             cancellations.add(call(host, RpcRequest.of(request).as("aggressor"), call -> {}));
+        }
         after(ARRIVAL_NANOS + random.nextLong(ARRIVAL_NANOS), () -> {
             var server = host.server();
             boolean queued = server != null && server.queuedTasks() > 0;

@@ -123,9 +123,11 @@ public abstract class Client {
         call(host, request, call -> {
             record(request.message(), call);
             var hosts = context.hosts();
-            if (call.result().isRefusal() && attempts > 1)
+            if (call.result().isRefusal() && attempts > 1) {
                 send(hosts.get((hosts.indexOf(host) + 1) % hosts.size()), request, attempts - 1, then);
-            else then.accept(call);
+            } else {
+                then.accept(call);
+            }
         });
     }
 
@@ -137,8 +139,9 @@ public abstract class Client {
             inFlight--;
             if (result instanceof CallResult.Failure(var status)
                     && status.code() == GrpcStatus.INTERNAL
-                    && !host.mayHaveFailedOnDisk(status.message()))
+                    && !host.mayHaveFailedOnDisk(status.message())) {
                 report("NO_INTERNAL_ERROR " + host.name() + " called at " + startNanos + ": " + status);
+            }
             then.accept(new Call(host, startNanos, result));
         });
     }

@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Sends one request at a time to a member, and switches to a random member after a failure. Clients with an
- * odd id give half of their writes a request ID and retry those, sometimes even after a response. Some ranges are streamed.
+ * Sends one request at a time to a member, and switches to a random member after a failure. Clients with an odd id give
+ * half of their writes a request ID and retry those, sometimes even after a response. Some ranges are streamed.
  */
 public final class KvClient extends Client {
     /**
@@ -106,9 +106,11 @@ public final class KvClient extends Client {
 
     private void finish(Message request, Call call) {
         record(request, call);
-        if (call.result() instanceof CallResult.Success(var response))
+        if (call.result() instanceof CallResult.Success(var response)) {
             workload.observeRevision(Operation.revision(response));
-        else server = context.randomHost(random);
+        } else {
+            server = context.randomHost(random);
+        }
         start();
     }
 }

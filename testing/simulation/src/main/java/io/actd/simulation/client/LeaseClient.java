@@ -114,9 +114,11 @@ public final class LeaseClient extends Client {
     // ---- renewing
 
     private void hold(LeaseResponseChecker lease) {
-        if (lease.isGone()) checkStaysGone(lease);
-        else if (isStopped() || renewalsLeft-- <= 0) release(lease);
-        else {
+        if (lease.isGone()) {
+            checkStaysGone(lease);
+        } else if (isStopped() || renewalsLeft-- <= 0) {
+            release(lease);
+        } else {
             long wait = lease.ttlNanos() / 5 + random.nextLong(lease.ttlNanos() / 2);
             after(Math.min(wait, 4_000_000_000L), () -> {
                 if (random.nextInt(3) == 0) poll(lease, () -> keepAlive(lease, () -> hold(lease)));
@@ -128,9 +130,11 @@ public final class LeaseClient extends Client {
     private void keepAlive(LeaseResponseChecker lease, Runnable next) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build();
         send(request, call -> {
-            if (call.result() instanceof CallResult.Success(LeaseKeepAliveResponse response))
+            if (call.result() instanceof CallResult.Success(LeaseKeepAliveResponse response)) {
                 report(response.getTTL() > 0 ? lease.checkRenewed(call.startNanos(), now()) : lease.checkGone(now()));
-            else lease.onRenewalAttempt(call.startNanos() + MAX_KEEP_ALIVE_DELAY_NANOS);
+            } else {
+                lease.onRenewalAttempt(call.startNanos() + MAX_KEEP_ALIVE_DELAY_NANOS);
+            }
             after(random.nextLong(RETRY_NANOS), next);
         });
     }
@@ -180,8 +184,9 @@ public final class LeaseClient extends Client {
                         .setKey(ByteString.copyFromUtf8(lease.key()))
                         .build();
         send(request, call -> {
-            if (call.result() instanceof CallResult.Success success)
+            if (call.result() instanceof CallResult.Success success) {
                 checkResponse(lease, success.response(), call.startNanos(), now());
+            }
             next.run();
         });
     }

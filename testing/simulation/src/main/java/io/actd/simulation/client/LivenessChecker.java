@@ -89,17 +89,23 @@ public final class LivenessChecker {
     public void onLeaderElected(long member) {
         leader = member;
         long at = now.getAsLong();
-        if (hasRecovered(at))
+        if (hasRecovered(at)) {
             onViolation.accept("LEADER_STAYS new leader, but no fault since " + faultFreeSinceNanos());
-        if (hasMajorityRecovered(at))
+        }
+        if (hasMajorityRecovered(at)) {
             onViolation.accept(
                     "LEADER_STAYS new leader, but the majority is healthy since " + majorityFaultFreeSinceNanos());
+        }
     }
 
-    /** Allows more time to recover if a member is told to install a snapshot, or a leader in the faulty minority hands over. */
+    /**
+     * Allows more time to recover if a member is told to install a snapshot, or a leader in the faulty minority hands
+     * over.
+     */
     public void onSent(PeerMessage message) {
-        if (message instanceof PeerMessage.Raft(Message.InstallSnapshot install))
+        if (message instanceof PeerMessage.Raft(Message.InstallSnapshot install)) {
             lastInstallNanos.put(install.to(), now.getAsLong());
+        }
         if (message instanceof PeerMessage.Raft(Message.TimeoutNow transfer)
                 && transfer.from() == leader
                 && !isInMajority(leader)
@@ -123,13 +129,15 @@ public final class LivenessChecker {
         boolean installing = installNanos != null && callNanos < installNanos + INSTALL_TIMEOUT.toNanos();
         long atNanos = callNanos - (installing ? SNAPSHOT_RESEND_DELAY.toNanos() : 0);
         var call = host.name() + " called at " + callNanos + ": " + result;
-        if (hasRecovered(atNanos))
+        if (hasRecovered(atNanos)) {
             onViolation.accept("AVAILABLE_WITHOUT_FAULTS " + call + ", but no fault since " + faultFreeSinceNanos());
+        }
         if (!majority.contains(host)) return;
         lastFailedCallNanos = Math.max(lastFailedCallNanos, atNanos);
-        if (hasMajorityRecovered(atNanos))
+        if (hasMajorityRecovered(atNanos)) {
             onViolation.accept("LIVENESS_OF_MAJORITY " + call + ", but the majority is healthy since "
                     + majorityFaultFreeSinceNanos());
+        }
     }
 
     private boolean hasRecovered(long atNanos) {

@@ -13,8 +13,8 @@ import io.actd.simulation.check.CoverageEvent;
 import java.util.Comparator;
 
 /**
- * Competes for a lock, with a new lease in each round. A client that has acquired the lock reads its queue, in which
- * no key may be older than its own: the owner of that key would hold the lock too (spec LK-5).
+ * Competes for a lock, with a new lease in each round. A client that has acquired the lock reads its queue, in which no
+ * key may be older than its own: the owner of that key would hold the lock too (spec LK-5).
  */
 public final class LockClient extends Client {
     private static final long PAUSE_NANOS = 3_000_000_000L;

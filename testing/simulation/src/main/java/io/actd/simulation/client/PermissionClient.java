@@ -84,8 +84,9 @@ public final class PermissionClient extends Client {
     private void sendSetup() {
         send(RpcRequest.of(setupRequests.element().build()).as(ROOT), call -> {
             var result = call.result();
-            if (call.succeeded() || result.is(EtcdError.USER_EXISTS) || result.is(EtcdError.ROLE_EXISTS))
+            if (call.succeeded() || result.is(EtcdError.USER_EXISTS) || result.is(EtcdError.ROLE_EXISTS)) {
                 authEnabled |= setupRequests.remove() instanceof AuthEnableRequest.Builder;
+            }
             if (setupRequests.isEmpty()) scheduleAccess();
             start();
         });

@@ -22,9 +22,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Sets a quota, and then puts and deletes more keys, and more often, than it allows. Only this client creates these keys,
- * so every member must always count at most the limits under the prefix. While authentication is enabled, it also grants
- * more leases than the quota of its user's role allows.
+ * Sets a quota, and then puts and deletes more keys, and more often, than it allows. Only this client creates these
+ * keys, so every member must always count at most the limits under the prefix. While authentication is enabled, it also
+ * grants more leases than the quota of its user's role allows.
  */
 public final class QuotaClient extends Client {
     private static final long PAUSE_NANOS = 300_000_000L;
@@ -73,16 +73,18 @@ public final class QuotaClient extends Client {
     private void sendSetup() {
         send(setupRequests.element().build(), call -> {
             var result = call.result();
-            if (call.succeeded() || result.is(EtcdError.USER_EXISTS) || result.is(EtcdError.ROLE_EXISTS))
+            if (call.succeeded() || result.is(EtcdError.USER_EXISTS) || result.is(EtcdError.ROLE_EXISTS)) {
                 setupRequests.remove();
+            }
             start();
         });
     }
 
     private Message write() {
         var key = PREFIX.concat(ByteString.copyFromUtf8(Integer.toString(random.nextInt(2 * MAX_KEYS))));
-        if (random.nextInt(4) == 0)
+        if (random.nextInt(4) == 0) {
             return DeleteRangeRequest.newBuilder().setKey(key).build();
+        }
         return PutRequest.newBuilder()
                 .setKey(key)
                 .setValue(ByteString.copyFromUtf8("quota " + values++))
@@ -101,8 +103,9 @@ public final class QuotaClient extends Client {
                         .filter(lease -> lease.ownerId() != 0)
                         .count(),
                 MAX_LEASES);
-        for (var usage : QuotaTable.of(state.current()).list(null))
+        for (var usage : QuotaTable.of(state.current()).list(null)) {
             check(host, "bytes of history", usage.getHistoryBytes(), MAX_HISTORY_BYTES + MAX_EXCESS_BYTES);
+        }
     }
 
     private void check(Host host, String unit, long used, long limit) {

@@ -26,8 +26,9 @@ final class RetriedWrite {
         if (merged.result() instanceof CallResult.Success(var first)) {
             if (!(attempt.result() instanceof CallResult.Success(var again))) return;
             context.recorder().count(CoverageEvent.WRITE_DEDUPLICATED);
-            if (!isSame(first, again))
+            if (!isSame(first, again)) {
                 context.onViolation().accept("EXACTLY_ONCE " + request + " returned " + first + " and then " + again);
+            }
         } else if (attempt.succeeded() || merged.result() == CallResult.NotSent.INSTANCE) {
             merged = new Client.Call(attempt.host(), merged.startNanos(), attempt.result());
         } else if (attempt.result() != CallResult.NotSent.INSTANCE && !Recorder.isKnown(attempt.result())) {

@@ -31,7 +31,10 @@ final class SimulatedRpc {
         return MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
     }
 
-    /** Calls a member. {@code onResult} runs exactly once, after {@code timeoutNanos} at the latest. Returns the action that cancels the call. */
+    /**
+     * Calls a member. {@code onResult} runs exactly once, after {@code timeoutNanos} at the latest. Returns the action
+     * that cancels the call.
+     */
     Runnable call(Host host, RpcRequest request, long timeoutNanos, Consumer<CallResult> onResult) {
         var call = new Call(host, onResult);
         call.cancelTimeout = client.after(timeoutNanos, "timeout", call::cancel);

@@ -121,7 +121,8 @@ public final class WatchClient {
         var violation = watches.onResponse(response);
         if (!violation.isEmpty()) context.onViolation().accept(violation);
         var stream = Objects.requireNonNull(connection);
-        for (var closed : watches.drainClosed())
+        for (var closed : watches.drainClosed()) {
             process.after(random.nextLong(RETRY_NANOS), "again", () -> create(stream, closed));
+        }
     }
 }

@@ -109,9 +109,10 @@ final class WatchConnection {
                 && (sentAway.is(EtcdError.MEMBER_CUT_OFF) || sentAway.is(EtcdError.MEMBER_BEHIND));
         if (learner || damaged || refused || host.mayHaveFailedOnDisk(error.toString())) return;
         client.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
-            if (serving.isAlive() && !serving.isPaused())
+            if (serving.isAlive() && !serving.isPaused()) {
                 onViolation.accept(
                         "WATCH_STAYS_OPEN " + host.name() + " keeps running after it failed a stream: " + error);
+            }
         });
     }
 

@@ -113,8 +113,9 @@ public final class WatchState {
             next = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
         } else if (!response.getCanceled()) {
             next = Math.max(next, revision + 1); // progress covers all events up to its revision
-            if (revision < start)
+            if (revision < start) {
                 return "WATCH_PROGRESS_FROM_START progress at " + revision + " before " + start; // W-22
+            }
         }
         return "";
     }

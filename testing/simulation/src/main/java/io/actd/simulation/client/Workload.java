@@ -148,16 +148,18 @@ public final class Workload {
                 .addCompare(compare(key()))
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put(put)))
                 .addFailure(RequestOp.newBuilder().setRequestDeleteRange(delete(deleted)));
-        if (random.nextInt(3) == 0)
+        if (random.nextInt(3) == 0) {
             txn.addSuccess(RequestOp.newBuilder().setRequestTxn(nested(put)))
                     .addFailure(RequestOp.newBuilder().setRequestTxn(nested(deleted)));
+        }
         return txn.addSuccess(range(rangeOfAllKeys(false)))
                 .addFailure(range(RangeRequest.newBuilder().setKey(key()).build()))
                 .build();
     }
 
     /**
-     * A nested txn for a txn that changes the key {@code changed}: it compares the old state, reads the key, and changes others.
+     * A nested txn for a txn that changes the key {@code changed}: it compares the old state, reads the key, and
+     * changes others.
      */
     private TxnRequest nested(ByteString changed) {
         return TxnRequest.newBuilder()

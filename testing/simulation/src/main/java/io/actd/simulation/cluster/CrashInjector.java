@@ -67,10 +67,11 @@ public final class CrashInjector {
         host.trace("crashes at " + location);
         crash.onCrash().run();
         host.stop(crash.cause());
-        if (location.equals("copy-after-batch"))
+        if (location.equals("copy-after-batch")) {
             host.disk()
                     .maybeDamageNewestStore(
                             host.config().dataDir().resolve("member").resolve("snap"));
+        }
         return new CrashException(location);
     }
 }

@@ -56,7 +56,7 @@ public final class FailureDetector {
 
     private Reachability.Peer describe(Host observer, Host peer) {
         var lie = lies.peek();
-        if (lie == Lie.RANDOM)
+        if (lie == Lie.RANDOM) {
             return new Reachability.Peer(
                     peer.memberId(),
                     peer.name(),
@@ -64,6 +64,7 @@ public final class FailureDetector {
                     random.nextBoolean(),
                     hosts.get(random.nextInt(hosts.size())).zone(),
                     random.nextBoolean());
+        }
         boolean reachable = lie == null ? observer.peers().isReachable(peer) : lie == Lie.ALL_REACHABLE;
         return new Reachability.Peer(peer.memberId(), peer.name(), "Up", reachable, peer.zone(), false);
     }

@@ -266,7 +266,8 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
-     * Flips a random bit outside the blob files; call while no process runs. Returns false if there are no files, or a bit is already flipped.
+     * Flips a random bit outside the blob files; call while no process runs. Returns false if there are no files, or a
+     * bit is already flipped.
      *
      * @param alsoInEngine whether the bit may be in a file of the storage engine
      */
@@ -287,9 +288,9 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
-     * Flips a bit in the newest store of a member that has crashed while it received a snapshot into that store. The disk
-     * does not count as corrupt, because the member must recover by itself. Successive calls damage a blob file, nothing,
-     * any file, and nothing again. Only the damage in a blob file is found after the transfer has resumed.
+     * Flips a bit in the newest store of a member that has crashed while it received a snapshot into that store. The
+     * disk does not count as corrupt, because the member must recover by itself. Successive calls damage a blob file,
+     * nothing, any file, and nothing again. Only the damage in a blob file is found after the transfer has resumed.
      */
     void maybeDamageNewestStore(Path stores) {
         int turn = interruptedTransfers++ % 4;
@@ -331,7 +332,10 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         }
     }
 
-    /** Returns whether {@link #flipBit} or {@link #damage} has ever succeeded. A member may find the damage long after it has opened its files. */
+    /**
+     * Returns whether {@link #flipBit} or {@link #damage} has ever succeeded. A member may find the damage long after
+     * it has opened its files.
+     */
     public boolean wasCorrupted() {
         return wasCorrupted;
     }
@@ -342,8 +346,8 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /**
-     * Records that a member has opened its files. A bit that is still flipped is harmless, or
-     * the checkers will find wrong data.
+     * Records that a member has opened its files. A bit that is still flipped is harmless, or the checkers will find
+     * wrong data.
      */
     void onFilesOpened() {
         var bit = flippedBit;
@@ -352,7 +356,9 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         flippedBit = null;
     }
 
-    /** Repairs an old segment of the WAL that the last start did not read. The next start may read it, and rightly fail. */
+    /**
+     * Repairs an old segment of the WAL that the last start did not read. The next start may read it, and rightly fail.
+     */
     void beforeStart() {
         restoreUnreadBit.run();
         restoreUnreadBit = () -> {};

@@ -70,8 +70,9 @@ final class FileBackend implements Backend {
     }
 
     private void replay() throws IOException {
-        for (var batch = file.next(); batch != null; batch = file.next())
+        for (var batch = file.next(); batch != null; batch = file.next()) {
             records.write(decode(ByteBuffer.wrap(batch)), true);
+        }
     }
 
     @Override

@@ -397,7 +397,10 @@ public final class Host {
         return smallBudgets;
     }
 
-    /** Returns what the peer port would respond to a request about this member. It is not ready unless the member can describe its cluster. */
+    /**
+     * Returns what the peer port would respond to a request about this member. It is not ready unless the member can
+     * describe its cluster.
+     */
     public ClusterInfoResponse describe(long memberId) {
         var opened = openedApi();
         if (opened == null) return ClusterInfoResponse.getDefaultInstance();
@@ -522,8 +525,9 @@ public final class Host {
     }
 
     private static boolean isLogRollback(@Nullable Throwable failure) {
-        for (var cause = failure; cause != null; cause = cause.getCause())
+        for (var cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof LogRollbackException) return true;
+        }
         return false;
     }
 
@@ -538,7 +542,9 @@ public final class Host {
 
     // ---- the disk
 
-    /** Stops the process and swaps in an empty disk. Returns an action that stops it again and swaps the old disk back. */
+    /**
+     * Stops the process and swaps in an empty disk. Returns an action that stops it again and swaps the old disk back.
+     */
     public Runnable loseDisk(ExitCause cause) {
         stop(cause);
         var original = disk.currentImage();
@@ -573,7 +579,10 @@ public final class Host {
         listener.onDiskReplaced(this);
     }
 
-    /** Returns true from the loss of the disk until the member is a voter again and knows a leader, or has rejoined a managed cluster. */
+    /**
+     * Returns true from the loss of the disk until the member is a voter again and knows a leader, or has rejoined a
+     * managed cluster.
+     */
     public boolean hasLostState() {
         if (lostState && isActiveVoter()) lostState = false;
         return lostState;
@@ -599,8 +608,8 @@ public final class Host {
     }
 
     /**
-     * Returns whether a disk error or a full disk since the last start can explain a failure of the member: it was only a
-     * moment ago, or {@code reason} names it.
+     * Returns whether a disk error or a full disk since the last start can explain a failure of the member: it was only
+     * a moment ago, or {@code reason} names it.
      */
     public boolean mayHaveFailedOnDisk(String reason) {
         if (disk.failures() == failuresAtStart) return false;

@@ -104,10 +104,11 @@ final class MemberInstance implements ObservedJournal.Listener {
                 .withLimit(LogMemory.ENTRIES, host.config().catchupEntries() * ENTRY_BYTES / 2);
         if (random.nextBoolean()) memory = memory.withLimit(StateMachine.REPLACED_INDEX, 0);
         if (!host.cachesRecords()) memory = memory.withLimit(MvccStore.CACHE, 0);
-        if (host.hasSmallBudgets())
+        if (host.hasSmallBudgets()) {
             memory = memory.withLimit(Budget.REQUESTS, SMALL_BUDGET_BYTES)
                     .withLimit(Budget.REPLIES, SMALL_BUDGET_BYTES)
                     .withLimit(LogMemory.PROPOSALS, SMALL_PROPOSALS_BYTES);
+        }
         this.environment =
                 new Environment(host.clock().of(process), disk.of(process), random, new Failpoints(), memory);
     }
@@ -221,7 +222,9 @@ final class MemberInstance implements ObservedJournal.Listener {
         if (mode == Mode.REJOIN
                 || MarkerFile.SUPERSEDED
                         .read(environment.disk(), flags.dataDir())
-                        .isPresent()) return new StartMode.Rejoin(List.of());
+                        .isPresent()) {
+            return new StartMode.Rejoin(List.of());
+        }
         return Wal.exists(environment.disk(), flags.walDir())
                 ? new StartMode.Restart(readWal())
                 : new StartMode.First();
@@ -336,8 +339,9 @@ final class MemberInstance implements ObservedJournal.Listener {
         switch (rejected.kind()) {
             case SUPERSEDED -> host.onSuperseded();
             case REMOVED -> {
-                if (!host.isManaged()) exit(new MemberRemovedException());
-                else {
+                if (!host.isManaged()) {
+                    exit(new MemberRemovedException());
+                } else {
                     host.decommission();
                     host.stop(Host.ExitCause.STOPPED);
                 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Empty hosts with the flags of a managed cluster, in a network of their own. That violates the assumption of bootstrapping, so they
- * form a second cluster. No client calls it, and its invariants are not checked.
+ * Empty hosts with the flags of a managed cluster, in a network of their own. That violates the assumption of
+ * bootstrapping, so they form a second cluster. No client calls it, and its invariants are not checked.
  */
 public final class SecondCluster {
     private final List<Host> first;

@@ -11,8 +11,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the changes of a store wait for each other in virtual time, as its locks do in real time. A task that waits for the disk runs ahead of
- * all others. Without this class, a flush could write to a file that a defragmentation creates only later.
+ * Makes the changes of a store wait for each other in virtual time, as its locks do in real time. A task that waits for
+ * the disk runs ahead of all others. Without this class, a flush could write to a file that a defragmentation creates
+ * only later.
  */
 final class SerializedBackend implements Backend {
     private final Backend store;

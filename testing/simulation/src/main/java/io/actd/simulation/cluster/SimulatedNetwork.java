@@ -91,12 +91,16 @@ public final class SimulatedNetwork {
         endpoints.put(self.memberId(), new Endpoint(process, listener, transport, new ArrayDeque<>()));
         endpoints.keySet().forEach(peer -> recordLoss(self.memberId(), peer));
         // Its connections are new, so its messages may overtake those of the previous process.
-        for (var times : List.of(lastArrival, busyUntil))
+        for (var times : List.of(lastArrival, busyUntil)) {
             times.keySet().removeIf(channel -> channel.link().from() == addressOf(self.memberId()));
+        }
         return transport;
     }
 
-    /** Closes the connections of a dead process whose host still runs. Each peer notices that after the last message, and dials in vain. */
+    /**
+     * Closes the connections of a dead process whose host still runs. Each peer notices that after the last message,
+     * and dials in vain.
+     */
     void close(long deadId, VirtualProcess process) {
         var closed = endpoints.get(deadId);
         if (closed == null || closed.process != process) return;
@@ -106,8 +110,9 @@ public final class SimulatedNetwork {
                     lastArrival.getOrDefault(new Channel(link, false), 0L),
                     lastArrival.getOrDefault(new Channel(link, true), 0L));
             wire.after(Math.max(0, lastNanos - queue.now()) + 3 * latencyNanos(), "close", () -> {
-                if (isConnected(link.from(), link.to()) && isConnected(link.to(), link.from()))
+                if (isConnected(link.from(), link.to()) && isConnected(link.to(), link.from())) {
                     reset(memberId, deadId, closed.equals(endpoints.get(deadId)));
+                }
             });
         }
     }
@@ -262,8 +267,9 @@ public final class SimulatedNetwork {
         /** As with TCP, two processes of one incarnation have a connection if either dials the address of the other. */
         private boolean canConnect(long peer) {
             var endpoint = endpoints.get(peer);
-            if (endpoint == null || !endpoint.process.isAlive())
+            if (endpoint == null || !endpoint.process.isAlive()) {
                 return true; // a process may start before the message arrives
+            }
             var other = endpoint.transport;
             return other.self.incarnationId() == self.incarnationId() && (dials(other) || other.dials(this));
         }

@@ -37,8 +37,8 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * The adapter in front of a member's {@link RequestProcessor}, in place of the gRPC server. Each call has a connection of
- * its own. A call fails with an {@link RpcException}, or with another exception if the actor system terminates.
+ * The adapter in front of a member's {@link RequestProcessor}, in place of the gRPC server. Each call has a connection
+ * of its own. A call fails with an {@link RpcException}, or with another exception if the actor system terminates.
  */
 public final class SimulatedServer {
     private static final RequestLimits LIMITS = new RequestLimits(1536 << 10, 128, 0);
@@ -105,8 +105,9 @@ public final class SimulatedServer {
                 request.requestId(),
                 process.nanoTime() + timeoutNanos,
                 request.putMetadata());
-        if (!method.descriptor().isServerStreaming())
+        if (!method.descriptor().isServerStreaming()) {
             return processor.serve(method, request.message(), caller, SimulatedServer::read);
+        }
         var response = new CompletableFuture<Message>();
         var merge = Flow.<Message>create()
                 .reduce((all, next) -> all.toBuilder().mergeFrom(next).build());

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Surrounds the {@link StartDriver} of one process, as {@code node} does in production. Only the transport of its requests is simulated.
- * It is subject to partitions, and an address leads to whichever process listens there.
+ * Surrounds the {@link StartDriver} of one process, as {@code node} does in production. Only the transport of its
+ * requests is simulated. It is subject to partitions, and an address leads to whichever process listens there.
  */
 final class SimulatedStart implements StartDriver.Host {
     private static final long MAX_LATENCY_NANOS = 10_000_000L;
@@ -109,7 +109,7 @@ final class SimulatedStart implements StartDriver.Host {
     public void setFilesAside() {
         var files = config.dataDir().resolve("member");
         try {
-            if (environment.disk().exists(files))
+            if (environment.disk().exists(files)) {
                 environment
                         .disk()
                         .rename(
@@ -117,6 +117,7 @@ final class SimulatedStart implements StartDriver.Host {
                                 config.dataDir()
                                         .resolve(
                                                 "before-" + environment.random().nextLong()));
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

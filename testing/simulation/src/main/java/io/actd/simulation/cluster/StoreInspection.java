@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a host's store. It is read from a copy of the disk, so the member does not learn of any damage.
  *
- * @param loadable whether a start can load the store even without its checkpoint, which a crash during a compaction makes unusable
+ * @param loadable whether a start can load the store even without its checkpoint, which a crash during a compaction
+ *     makes unusable
  * @param revision the revision of the newest record
  * @param damaged the keys of the records whose values are damaged
  */

@@ -6,8 +6,8 @@ import io.actd.simulation.cluster.Host.ExitCause;
 import java.util.List;
 
 /**
- * Restarts processes at other peer addresses. A move is never healed, and no operator records it. The checks of liveness therefore
- * hold only if the members find each other by themselves.
+ * Restarts processes at other peer addresses. A move is never healed, and no operator records it. The checks of
+ * liveness therefore hold only if the members find each other by themselves.
  */
 record AddressFaults(List<Host> hosts, Nemesis nemesis) {
     void begin(Fault fault, Host host) {

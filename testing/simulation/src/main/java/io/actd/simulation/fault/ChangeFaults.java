@@ -21,7 +21,10 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Injects {@link ChangeFault}s. It learns from the leader's messages when a change is proposed, and when it is committed. */
+/**
+ * Injects {@link ChangeFault}s. It learns from the leader's messages when a change is proposed, and when it is
+ * committed.
+ */
 final class ChangeFaults {
     private static final long OFF_NANOS = 8_000_000_000L;
     /** Up to about two syncs, so that some members have stored or applied the change and others have not. */
@@ -100,8 +103,9 @@ final class ChangeFaults {
         var others = hosts.stream()
                 .filter(host -> host != leader && host.api() != null)
                 .toList();
-        if (isArmed(ChangeFault.DEMOTED_MEMBER_CAMPAIGNS) && change.demotes() && change.subject() == leader)
+        if (isArmed(ChangeFault.DEMOTED_MEMBER_CAMPAIGNS) && change.demotes() && change.subject() == leader) {
             nemesis.count(armed.element());
+        }
         if (isArmed(ChangeFault.ALL_RESTART)) injectSoon(Kind.POWER_LOSS_OF_ALL, leader);
         if (isArmed(ChangeFault.COMMIT_NOTICE_LOST) && !others.isEmpty()) {
             var informed = others.get(random.nextInt(others.size()));
@@ -114,11 +118,12 @@ final class ChangeFaults {
             injectSoon(Kind.OFF, leader);
         }
         if (isArmed(ChangeFault.STANDBY_FAILS) && change.promotes()) injectSoon(Kind.OFF, change.subject());
-        if (isArmed(ChangeFault.STANDBY_FAILS) && change.demotes())
+        if (isArmed(ChangeFault.STANDBY_FAILS) && change.demotes()) {
             others.stream()
                     .filter(host -> !state.isVoter(host))
                     .findFirst()
                     .ifPresent(standby -> injectSoon(Kind.OFF, standby));
+        }
         if (isArmed(ChangeFault.ZONE_FAILS) && change.promotes()) {
             var zones = hosts.stream().filter(state::isVoter).map(Host::zone).toList();
             injectSoon(

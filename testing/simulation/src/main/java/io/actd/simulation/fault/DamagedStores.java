@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Damages the stores of any number of members, as long as the cluster can heal by itself (ADR 25): each record keeps an intact copy in a
- * store that can be loaded, and one such store can catch up from the logs. No operator takes part.
+ * Damages the stores of any number of members, as long as the cluster can heal by itself (ADR 25): each record keeps an
+ * intact copy in a store that can be loaded, and one such store can catch up from the logs. No operator takes part.
  */
 public final class DamagedStores {
     private static final long POLL_NANOS = 500_000_000L;
@@ -71,7 +71,9 @@ public final class DamagedStores {
         if (members.size() < 2
                 || !members.contains(host)
                 || !changes.isIdle()
-                || members.stream().anyMatch(DamagedStores::isBusy)) return false;
+                || members.stream().anyMatch(DamagedStores::isBusy)) {
+            return false;
+        }
         var stores = new LinkedHashMap<Host, StoreInspection>();
         for (var member : members) {
             var store = StoreInspection.of(member, null);
@@ -130,13 +132,15 @@ public final class DamagedStores {
         if (!host.disk().hasDamagedStore()) awaitHealing(host, host.memberId());
         host.disk().damage(damage);
         var api = host.openedApi();
-        if (api != null && damage.kind() == FileDamage.Kind.FLIPPED_BIT_IN_ENGINE)
+        if (api != null && damage.kind() == FileDamage.Kind.FLIPPED_BIT_IN_ENGINE) {
             damagedEngines.add(api.state().store().damage());
+        }
     }
 
     /**
-     * Returns an action that does what the daily scrub of the host's current process would do. A later process must find the damage
-     * by itself. The simulated engine reads its file only at a start, so the action reports that damage in its place.
+     * Returns an action that does what the daily scrub of the host's current process would do. A later process must
+     * find the damage by itself. The simulated engine reads its file only at a start, so the action reports that damage
+     * in its place.
      */
     static Runnable dailyScrub(Host host, FileDamage.Kind kind) {
         var running = host.process();

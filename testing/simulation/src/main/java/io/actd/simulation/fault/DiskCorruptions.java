@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Flips bits on disks, one at a time, and acts as the operator when the member then fails to start: it replaces the
- * member if the cluster has enough other members, or restores the files. {@link DamagedStores} injects the damage that peers can repair.
+ * member if the cluster has enough other members, or restores the files. {@link DamagedStores} injects the damage that
+ * peers can repair.
  */
 public final class DiskCorruptions {
     private static final long MAX_REPAIR_NANOS = 2_000_000_000L;
@@ -105,8 +106,9 @@ public final class DiskCorruptions {
     /** Starts the repair of a member that failed to start with corrupt files. */
     public void onStartRejected(Host host) {
         var corruption = last;
-        if (corruption == null || corruption.host != host)
+        if (corruption == null || corruption.host != host) {
             throw new IllegalStateException(host.name() + " is not corrupt");
+        }
         if (corruption.stage == Stage.REPAIRING) return; // the end of another fault has started the host
         if (corruption.stage == Stage.REPAIRED) {
             onUnrecoverable.accept(host);
@@ -118,9 +120,11 @@ public final class DiskCorruptions {
         boolean replaceable = hosts.stream().filter(Host::isInService).count() >= 3
                 && hosts.stream().noneMatch(DiskCorruptions::knowsTooFewVoters)
                 && hosts.stream().noneMatch(other -> other != host && other.isJoining());
-        if (replaceable && corruption.replace)
+        if (replaceable && corruption.replace) {
             changes.replaceCorrupt(host, corruption.asLearner, stability::onFaultEnded);
-        else process.after(random.nextLong(MAX_REPAIR_NANOS), "repair", () -> repair(corruption));
+        } else {
+            process.after(random.nextLong(MAX_REPAIR_NANOS), "repair", () -> repair(corruption));
+        }
     }
 
     /**

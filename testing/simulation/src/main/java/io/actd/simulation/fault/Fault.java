@@ -50,8 +50,8 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         /** All messages from the host are lost. */
         ISOLATE_OUTBOUND,
         /**
-         * Messages between the host and its neighbour are lost. With argument 1 only those from the host to the neighbour,
-         * with 2 only those from the neighbour to the host.
+         * Messages between the host and its neighbour are lost. With argument 1 only those from the host to the
+         * neighbour, with 2 only those from the neighbour to the host.
          */
         DISCONNECT_PAIR,
         /**
@@ -104,7 +104,9 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         /** All client calls to the host are lost; peer messages arrive. */
         DROP_CLIENT_CALLS,
 
-        /** The process advertises a peer URL that leads nowhere, and is restarted with the right one after the duration. */
+        /**
+         * The process advertises a peer URL that leads nowhere, and is restarted with the right one after the duration.
+         */
         ADDRESS_WRONG,
         /** The process restarts at a new peer address, and that of the next host restarts at its former one. */
         ADDRESS_REUSED,
@@ -113,8 +115,8 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         /** All processes restart at new peer addresses. */
         ADDRESSES_CHANGED,
         /**
-         * The host's store gets the kind of damage with this index, or soon after if the cluster could not heal it now. A running member
-         * scrubs its store after the duration.
+         * The host's store gets the kind of damage with this index, or soon after if the cluster could not heal it now.
+         * A running member scrubs its store after the duration.
          */
         STORE_DAMAGED,
         /** The process runs only in the first 3 % of each period of this number of milliseconds. */
@@ -133,7 +135,10 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         PROCESS_DIES,
         /** The first host from this one on that is new, has died or was drained starts with the disk that it has. */
         PROCESS_STARTS,
-        /** The process and this number of other voters get {@code SIGTERM} together, and are restarted after the duration. */
+        /**
+         * The process and this number of other voters get {@code SIGTERM} together, and are restarted after the
+         * duration.
+         */
         GRACEFUL_STOP,
         /** As {@link #OFF}, for all hosts of the host's zone. */
         ZONE_OFF,
@@ -147,7 +152,10 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         DETECTOR_LIES,
         /** Each membership change within the duration gets the {@link ChangeFault} with this index. */
         FAULT_IN_CHANGE,
-        /** Empty processes with the flags of all hosts start in a separate network. After half of the duration they discover the first cluster. Counts if they all stop. */
+        /**
+         * Empty processes with the flags of all hosts start in a separate network. After half of the duration they
+         * discover the first cluster. Counts if they all stop.
+         */
         SECOND_CLUSTER
     }
 

@@ -64,8 +64,9 @@ public final class FaultGenerator {
                 List.of(Kind.OFF, Kind.ISOLATE_INBOUND, Kind.ISOLATE_OUTBOUND, Kind.DISK_LOST, Kind.FAULT_IN_CHANGE),
                 random));
         if (kinds.contains(Kind.PROCESS_DIES)) kinds.add(Kind.PROCESS_STARTS);
-        for (var fault : draw(kinds, random.nextLong(2_000_000_000L, 6_000_000_000L), hosts, duration, random))
+        for (var fault : draw(kinds, random.nextLong(2_000_000_000L, 6_000_000_000L), hosts, duration, random)) {
             faults.add(fault.lasting(random.nextLong(15_000_000_000L)));
+        }
         faults.addAll(addresses(random, hosts, duration));
         faults.addAll(partialFailures(random, hosts, duration));
         faults.sort(Comparator.comparingLong(Fault::atNanos));
@@ -77,8 +78,9 @@ public final class FaultGenerator {
         var kinds = randomSubset(GENERAL_KINDS, random);
         long meanGapNanos = 1_000_000_000L + random.nextLong(9_000_000_000L);
         var faults = new ArrayList<>(draw(kinds, meanGapNanos, members, duration, random));
-        if (random.nextInt(4) == 0)
+        if (random.nextInt(4) == 0) {
             faults.addAll(draw(randomSubset(DISK_KINDS, random), 2 * meanGapNanos, members, duration, random));
+        }
         if (random.nextInt(4) == 0) faults.addAll(bursts(members, duration, random));
         if (random.nextInt(4) == 0) faults.addAll(firstStartCrashes(members, random));
         faults.sort(Comparator.comparingLong(Fault::atNanos));
@@ -92,8 +94,9 @@ public final class FaultGenerator {
             long begin = random.nextLong(duration.toNanos());
             var length = Duration.ofMillis(1_000 + random.nextInt(4_000));
             for (var fault : draw(
-                    randomSubset(GENERAL_KINDS, random), 50_000_000L << random.nextInt(3), members, length, random))
+                    randomSubset(GENERAL_KINDS, random), 50_000_000L << random.nextInt(3), members, length, random)) {
                 faults.add(fault.delayedBy(begin));
+            }
         }
         return faults;
     }
@@ -125,7 +128,10 @@ public final class FaultGenerator {
         return draw(kinds, random.nextLong(3_000_000_000L, 20_000_000_000L), hosts, duration, random);
     }
 
-    /** Returns, for one seed in two, slow CPUs and WALs, hanging stores, low bandwidth and false alarms. Many last long enough for a handover. */
+    /**
+     * Returns, for one seed in two, slow CPUs and WALs, hanging stores, low bandwidth and false alarms. Many last long
+     * enough for a handover.
+     */
     public static List<Fault> partialFailures(SplittableRandom random, int hosts, Duration duration) {
         if (random.nextBoolean()) return List.of();
         var kinds = randomSubset(List.copyOf(EnumSet.range(Kind.SLOW_CPU, Kind.FALSE_ALARM)), random);
@@ -134,15 +140,19 @@ public final class FaultGenerator {
                 .toList();
     }
 
-    /** Returns, for one seed in four, rounds of damage in which each store may be hit, and a stopped member may fall behind. */
+    /**
+     * Returns, for one seed in four, rounds of damage in which each store may be hit, and a stopped member may fall
+     * behind.
+     */
     public static List<Fault> damagedStores(SplittableRandom random, int hosts, Duration duration) {
         if (hosts < 2 || random.nextInt(4) != 0) return List.of();
         var faults = new ArrayList<Fault>();
         for (var off :
                 draw(List.of(Kind.OFF), random.nextLong(3_000_000_000L, 15_000_000_000L), hosts, duration, random)) {
             if (random.nextBoolean()) faults.add(off);
-            for (int left = random.nextInt(1, 2 * hosts); left > 0; left--)
+            for (int left = random.nextInt(1, 2 * hosts); left > 0; left--) {
                 faults.add(of(Kind.STORE_DAMAGED, off.atNanos() + random.nextLong(500_000_000L), hosts, random));
+            }
         }
         return faults;
     }
@@ -151,11 +161,12 @@ public final class FaultGenerator {
     public static List<Fault> diskRollbacks(SplittableRandom random, int members, Duration duration) {
         long meanGapNanos = 1_000_000_000L + random.nextLong(4_000_000_000L);
         var faults = new ArrayList<Fault>();
-        for (var fault : draw(ROLLBACK_KINDS, meanGapNanos, members, duration, random))
+        for (var fault : draw(ROLLBACK_KINDS, meanGapNanos, members, duration, random)) {
             faults.add(
                     fault.kind() == Kind.CLOCK_JUMP
                             ? fault
                             : fault.withArgument(tolerableArgument(fault.kind(), random)));
+        }
         return faults;
     }
 

@@ -89,8 +89,9 @@ public final class LostDisks {
         // Before the cluster has served, the empty disks could bootstrap it, and their data would be lost when the old
         // disks are back.
         if (members.stream()
-                .noneMatch(host -> host.isInitialMember() && host.isActiveVoter() && !targets.contains(host)))
+                .noneMatch(host -> host.isInitialMember() && host.isActiveVoter() && !targets.contains(host))) {
             return Optional.empty();
+        }
         var restores =
                 targets.stream().map(host -> host.loseDisk(ExitCause.KILLED)).toList();
         return Optional.of(() -> restores.forEach(Runnable::run));

@@ -98,8 +98,9 @@ public final class ManagedFaults {
     }
 
     /**
-     * Does the least that the cluster needs from an operator to repair itself: resumes the policy, and provides enough processes. A dead
-     * voter returns only if there is no quorum without it, or no other host. Call repeatedly after all faults have healed.
+     * Does the least that the cluster needs from an operator to repair itself: resumes the policy, and provides enough
+     * processes. A dead voter returns only if there is no quorum without it, or no other host. Call repeatedly after
+     * all faults have healed.
      */
     public void assistRepair() {
         var running = hosts.stream().filter(Host::isInService).toList();
@@ -133,15 +134,18 @@ public final class ManagedFaults {
     }
 
     /**
-     * Loses a disk only while all voters respond to the leader. Otherwise a demotion may be under way, which could leave this member
-     * as one of two voters. Another initial member must keep its disk, because bootstrapping assumes that.
+     * Loses a disk only while all voters respond to the leader. Otherwise a demotion may be under way, which could
+     * leave this member as one of two voters. Another initial member must keep its disk, because bootstrapping assumes
+     * that.
      */
     private boolean loseDisk(Host host) {
         var leader =
                 hosts.stream().filter(Host::isLeader).findAny().map(Host::api).orElse(null);
         if (leader == null
-                || hosts.stream().noneMatch(other -> other != host && other.isInitialMember() && !other.hasLostState()))
+                || hosts.stream()
+                        .noneMatch(other -> other != host && other.isInitialMember() && !other.hasLostState())) {
             return false;
+        }
         var voters = leader.state().membership().voters();
         long responding = hosts.stream()
                 .filter(each -> voters.contains(each.memberId()) && each.isActiveVoter())

@@ -95,8 +95,9 @@ public final class MemberChanges {
     private int voters() {
         for (var host : hosts) {
             var api = host.api();
-            if (api != null && api.status().isLeader())
+            if (api != null && api.status().isLeader()) {
                 return api.state().membership().voters().size();
+            }
         }
         return 0;
     }
@@ -124,7 +125,9 @@ public final class MemberChanges {
 
     // ---- adding
 
-    /** A member derives the new ID from its clock, so any attempt whose response is lost may have chosen another one. */
+    /**
+     * A member derives the new ID from its clock, so any attempt whose response is lost may have chosen another one.
+     */
     private void add(Host host, boolean asLearner, Runnable then) {
         var urls = host.config().self().getPeerURLsList();
         var request = MemberAddRequest.newBuilder().addAllPeerURLs(urls).setIsLearner(asLearner);
@@ -194,8 +197,9 @@ public final class MemberChanges {
         var api = target.api();
         var server = target.server();
         // A paused member could serve a MemberAdd after the added member has left again.
-        if (api != null && server != null && !server.process().isPaused())
+        if (api != null && server != null && !server.process().isPaused()) {
             server.process().submit("api", () -> server.call(change.apply(api)));
+        }
         process.after(random.nextLong(RETRY_NANOS), "again", () -> retryUntil(memberId, applied, change, then));
     }
 }

@@ -409,7 +409,10 @@ public final class Nemesis {
         corruptions.flip(host, cause, drawn / 2 % 2 == 0, drawn / 4 % 2 == 0, () -> count(fault));
     }
 
-    /** The fault ends with the scrub, so the repair must fit into the time in which a cluster recovers from any other fault. */
+    /**
+     * The fault ends with the scrub, so the repair must fit into the time in which a cluster recovers from any other
+     * fault.
+     */
     private void damageStore(Host host, Fault fault, int attempts) {
         if (finished || attempts == 0) return;
         var kind = List.of(FileDamage.Kind.values()).get(fault.argument());

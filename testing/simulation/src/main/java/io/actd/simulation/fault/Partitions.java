@@ -40,7 +40,9 @@ final class Partitions {
     private static List<Link> links(List<Long> hosts, BiPredicate<Long, Long> isDisconnected) {
         var links = new ArrayList<Link>();
         for (long from : hosts) {
-            for (long to : hosts) if (from != to && isDisconnected.test(from, to)) links.add(new Link(from, to));
+            for (long to : hosts) {
+                if (from != to && isDisconnected.test(from, to)) links.add(new Link(from, to));
+            }
         }
         return links;
     }
@@ -49,8 +51,9 @@ final class Partitions {
     private static Set<Long> side(int bits, long target, List<Long> hosts) {
         var side = new TreeSet<>(Set.of(target));
         int first = hosts.indexOf(target) + 1;
-        for (int i = 0; i < hosts.size() - 1; i++)
+        for (int i = 0; i < hosts.size() - 1; i++) {
             if ((bits >> i & 1) == 1) side.add(hosts.get((first + i) % hosts.size()));
+        }
         return side;
     }
 

@@ -113,9 +113,10 @@ record Mutant(
         for (var hunk : hunks) {
             var text = files.computeIfAbsent(hunk.file(), file -> source(root.resolve(file)));
             int at = text.indexOf(hunk.before());
-            if (at < 0 || text.indexOf(hunk.before(), at + 1) >= 0)
+            if (at < 0 || text.indexOf(hunk.before(), at + 1) >= 0) {
                 throw new IllegalStateException("%s: these lines must occur exactly once in %s:%n%s"
                         .formatted(name, hunk.file(), hunk.before()));
+            }
             files.put(hunk.file(), text.replace(hunk.before(), hunk.after()));
         }
         return files;

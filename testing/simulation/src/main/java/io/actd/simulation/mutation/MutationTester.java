@@ -64,7 +64,8 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             description = {
-                "Applies each patch in testing/simulation/mutants to a copy of the sources, and simulates until a check fails. Prints a table; fails if a mutant survives."
+                "Applies each patch in testing/simulation/mutants to a copy of the sources, and"
+                        + " simulates until a check fails. Prints a table; fails if a mutant survives."
             })
     private static final class Run implements Callable<Integer> {
         @Option(
@@ -124,9 +125,10 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
         var result = simulate(mutant, List.of(compile(mutant).toString()), 1, seeds);
         if (!result.caught()) return result;
         var unmutated = simulate(mutant, List.of(), result.seeds(), result.seeds());
-        if (unmutated.caught())
+        if (unmutated.caught()) {
             throw new IllegalStateException("%s: seed %d also fails without the mutant: %s"
                     .formatted(mutant.name(), result.seeds(), unmutated.invariant()));
+        }
         return result;
     }
 
@@ -149,9 +151,10 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
         var diagnostics = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
                 .run(null, diagnostics, diagnostics, arguments.toArray(String[]::new));
-        if (status != 0)
+        if (status != 0) {
             throw new IllegalStateException(
                     mutant.name() + " does not compile: " + diagnostics.toString(StandardCharsets.UTF_8));
+        }
         return classes;
     }
 
@@ -202,7 +205,9 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
             return "";
         }
         var last = "";
-        for (var line : Files.readAllLines(output)) if (line.startsWith(MutantRun.CAUGHT)) last = line;
+        for (var line : Files.readAllLines(output)) {
+            if (line.startsWith(MutantRun.CAUGHT)) last = line;
+        }
         if (!last.isEmpty()) return last.substring(MutantRun.CAUGHT.length());
         if (process.exitValue() != 1) throw new IllegalStateException(name + ": see " + output);
         return "";

@@ -17,9 +17,7 @@ public final class FailurePrinter implements Consumer<Failure> {
         this(lines, MAX_RUNS);
     }
 
-    /**
-     * @param maxRuns the maximum number of simulations for shrinking
-     */
+    /** @param maxRuns the maximum number of simulations for shrinking */
     FailurePrinter(Consumer<String> lines, int maxRuns) {
         this.lines = lines;
         this.maxRuns = maxRuns;

@@ -108,8 +108,9 @@ public final class Shrinker {
         var step = best.load().dividedBy(2);
         while (step.compareTo(MIN_TIME_STEP) >= 0) {
             var shorter = best.load().minus(step);
-            if (shorter.isNegative() || shorter.isZero() || !stillFails(best.withLoad(shorter)))
+            if (shorter.isNegative() || shorter.isZero() || !stillFails(best.withLoad(shorter))) {
                 step = step.dividedBy(2);
+            }
         }
     }
 

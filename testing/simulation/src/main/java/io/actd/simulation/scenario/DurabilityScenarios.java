@@ -151,7 +151,8 @@ final class DurabilityScenarios {
                 .requires(event(CoverageEvent.SNAPSHOT_INSTALLED), event(CoverageEvent.LEADER_CHANGED));
         all.add(
                         "D22",
-                        "snapshot transfers are interrupted and resumed, while the store is compacted and the leader changes")
+                        "snapshot transfers are interrupted and resumed, while the"
+                                + " store is compacted and the leader changes")
                 .clients(4, Mix.WRITES, 6)
                 .shortLog()
                 .rounds(

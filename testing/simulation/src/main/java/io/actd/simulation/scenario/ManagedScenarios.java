@@ -18,8 +18,8 @@ import io.actd.simulation.scenario.Scenario.Step;
 import java.util.stream.IntStream;
 
 /**
- * Scenarios with managed membership, after failures of other systems (see the track record). Host 0 is {@code m1}. After 8 s, all
- * processes have joined, and the replicas are standbys.
+ * Scenarios with managed membership, after failures of other systems (see the track record). Host 0 is {@code m1}.
+ * After 8 s, all processes have joined, and the replicas are standbys.
  */
 final class ManagedScenarios {
     private ManagedScenarios() {}
@@ -133,7 +133,8 @@ final class ManagedScenarios {
                 .requires(fault(Kind.ZONE_OFF));
         all.add(
                         "drained-stays-out",
-                        "after a drain, snapshots and a restart of all, the member starts with its old disk and an empty one")
+                        "after a drain, snapshots and a restart of all, the member"
+                                + " starts with its old disk and an empty one")
                 .managed(3, 4, 32)
                 .shortLog()
                 .once(

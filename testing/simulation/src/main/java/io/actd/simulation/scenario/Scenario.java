@@ -19,8 +19,8 @@ import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
 /**
- * A situation that is simulated with many seeds, which vary all times. The default is 40 seconds with three members, three
- * busy KV clients, two lease clients, three watch streams and no faults.
+ * A situation that is simulated with many seeds, which vary all times. The default is 40 seconds with three members,
+ * three busy KV clients, two lease clients, three watch streams and no faults.
  */
 public final class Scenario {
     /** The target of a step whose network fault affects all links. */
@@ -156,9 +156,10 @@ public final class Scenario {
 
     /** Takes these steps once, at exactly their times. */
     Scenario once(Step... steps) {
-        for (var step : steps)
+        for (var step : steps) {
             fixed.add(new Fault(
                     step.atMillis() * MILLI, step.kind(), step.host(), step.durationMillis() * MILLI, step.argument()));
+        }
         return this;
     }
 

@@ -126,8 +126,9 @@ public final class SimulatedSystem {
     private static ConfigObject withRunQueue(ConfigObject object) {
         var changed = object;
         for (Map.Entry<String, ConfigValue> entry : object.entrySet()) {
-            if (entry.getValue() instanceof ConfigObject inner)
+            if (entry.getValue() instanceof ConfigObject inner) {
                 changed = changed.withValue(entry.getKey(), withRunQueue(inner));
+            }
         }
         if (!object.containsKey("executor")) return changed;
         return changed.withValue("type", ConfigValueFactory.fromAnyRef(RunQueueConfigurator.class.getName()));

@@ -12,8 +12,8 @@ import org.apache.pekko.dispatch.Mailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated process. A dead process runs no more tasks, even if they were already scheduled. A paused process keeps its tasks
- * until it is resumed.
+ * A simulated process. A dead process runs no more tasks, even if they were already scheduled. A paused process keeps
+ * its tasks until it is resumed.
  *
  * <p>Its clock and timers may run faster or slower than those of other processes.
  */
@@ -102,7 +102,10 @@ public final class VirtualProcess {
         };
     }
 
-    /** Lets the process run only in the first 3 % of each period, until the returned action runs. Of overlapping calls, the last applies. */
+    /**
+     * Lets the process run only in the first 3 % of each period, until the returned action runs. Of overlapping calls,
+     * the last applies.
+     */
     public Runnable throttle(long periodNanos) {
         var throttle = new Throttle(queue.now(), periodNanos);
         throttles.add(throttle);
@@ -164,7 +167,10 @@ public final class VirtualProcess {
         return new Pool(pool);
     }
 
-    /** A lock between the tasks of this process. Acquiring it takes the virtual time until its last holder has released it. */
+    /**
+     * A lock between the tasks of this process. Acquiring it takes the virtual time until its last holder has released
+     * it.
+     */
     public final class Lock implements AutoCloseable {
         private long releasedNanos;
 

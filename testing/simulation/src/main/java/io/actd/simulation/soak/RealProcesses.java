@@ -85,7 +85,10 @@ final class RealProcesses {
         return ok;
     }
 
-    /** Runs rounds of {@code RepeatedKillsIT} until there have been this many kills, or a round adds none; returns true if nothing failed. */
+    /**
+     * Runs rounds of {@code RepeatedKillsIT} until there have been this many kills, or a round adds none; returns true
+     * if nothing failed.
+     */
     boolean killUntil(long total, long firstSeed) throws IOException {
         boolean ok = true;
         for (long seed = firstSeed; kills() < total; seed++) {
@@ -105,9 +108,7 @@ final class RealProcesses {
         return rounds.next((endNanos - System.nanoTime()) / 1e9);
     }
 
-    /**
-     * Returns the names of all multi-JVM tests, including those that {@code ./check} skips.
-     */
+    /** Returns the names of all multi-JVM tests, including those that {@code ./check} skips. */
     private static List<String> testNames() throws IOException {
         try (var files = Files.walk(Path.of("multi-jvm-tests/src/test/java"))) {
             return files.map(file -> file.getFileName().toString())
@@ -138,7 +139,9 @@ final class RealProcesses {
         long startNanos = System.nanoTime();
         int before = lines().size();
         var logs = Files.createDirectories(target.resolve("soak").resolve(Long.toString(round.seed())));
-        for (var testName : round.testNames()) for (var report : reports(testName)) Files.delete(report);
+        for (var testName : round.testNames()) {
+            for (var report : reports(testName)) Files.delete(report);
+        }
         boolean ok = succeeds("exec mvn " + round.arguments(logs), logs.resolve("output.log"));
         var counts = countsSince(before);
         counts.put(Totals.MINUTES, Math.round((System.nanoTime() - startNanos) / 60e9));

@@ -161,8 +161,8 @@ public final class Soak implements Callable<Integer> {
             System.exit(3);
         }
         if (!detectsIgnoredIdentities()) {
-            System.out.println(
-                    "soak: members that keep their id on an empty disk went undetected, so the checks cannot be trusted");
+            System.out.println("soak: members that keep their id on an empty disk went"
+                    + " undetected, so the checks cannot be trusted");
             System.exit(3);
         }
         boolean ok = checkWalCorruption();

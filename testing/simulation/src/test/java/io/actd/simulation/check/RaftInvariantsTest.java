@@ -16,8 +16,9 @@ class RaftInvariantsTest {
 
     @Test
     void correctGroup_isAccepted() {
-        for (long seed = 0; seed < SEEDS * Flaw.values().length; seed++)
+        for (long seed = 0; seed < SEEDS * Flaw.values().length; seed++) {
             assertEquals(List.of(), SimulatedGroup.correct(seed).rules(), "seed " + seed);
+        }
     }
 
     @ParameterizedTest

@@ -156,8 +156,9 @@ final class SimulatedGroup {
         append(candidate, new Entry(term, candidate.log.size() + 1, Entry.Type.NORMAL, Payload.EMPTY));
         reportStatus(candidate);
         var rival = members.get((int) (candidate.id % members.size()));
-        if (rival.serves && candidate.serves && injectOnce(Flaw.LEADS_A_TERM_OF_ANOTHER))
+        if (rival.serves && candidate.serves && injectOnce(Flaw.LEADS_A_TERM_OF_ANOTHER)) {
             report(rival, new RaftStatus(RoleName.LEADER, rival.id, term, rival.commitIndex, 0), rival.commitIndex);
+        }
     }
 
     /** The highest index that any member has served. */
@@ -195,7 +196,9 @@ final class SimulatedGroup {
         if (from == null || from == to) return;
         int same = 0;
         while (same < Math.min(from.log.size(), to.log.size())
-                && from.at(same + 1).equals(to.at(same + 1))) same++;
+                && from.at(same + 1).equals(to.at(same + 1))) {
+            same++;
+        }
         int end = same + random.nextInt(from.log.size() - same + 1);
         send(from, to, same, List.copyOf(from.log.subList(same, end)));
         if (flawed) return;
@@ -208,12 +211,14 @@ final class SimulatedGroup {
 
     private void send(Member from, Member to, int same, List<Entry> entries) {
         var previous = from.at(same);
-        if (!entries.isEmpty() && injectOnce(Flaw.SENDS_WRONG_PREVIOUS_ENTRY))
+        if (!entries.isEmpty() && injectOnce(Flaw.SENDS_WRONG_PREVIOUS_ENTRY)) {
             previous = new EntryId(previous.term() + 1, previous.index());
+        }
         invariants.onSent(
                 raft(new Message.AppendEntries(from.id, to.id, from.term, previous, entries, from.commitIndex)));
-        if (injectOnce(Flaw.SENDS_AS_LEADER_IN_A_TERM_OF_ANOTHER))
+        if (injectOnce(Flaw.SENDS_AS_LEADER_IN_A_TERM_OF_ANOTHER)) {
             invariants.onSent(raft(new Message.Heartbeat(to.id, from.id, from.term, 0, 0)));
+        }
         var written = new ArrayList<>(entries);
         if (!entries.isEmpty() && injectOnce(Flaw.WRITES_WRONG_PAYLOAD)) {
             var last = written.removeLast();
@@ -249,14 +254,17 @@ final class SimulatedGroup {
         invariants.walListener(member.id).onWrite(new WalBatch(List.of(), state, null, true));
         invariants.walListener(member.id).onWrite(new WalBatch(List.of(), state, null, true));
         if (!member.log.isEmpty() && injectOnce(Flaw.LOSES_AN_ENTRY)) member.log.removeLast();
-        if (state.currentTerm() > 1 && injectOnce(Flaw.LOSES_ITS_TERM))
+        if (state.currentTerm() > 1 && injectOnce(Flaw.LOSES_ITS_TERM)) {
             state = new HardState(state.currentTerm() - 1, state.votedFor(), 0);
+        }
         if (state.votedFor() != 0 && injectOnce(Flaw.LOSES_ITS_VOTE)) state = new HardState(state.currentTerm(), 0, 0);
         recover(member, state);
-        if (before > 1 && injectOnce(Flaw.GOES_BACK_TO_AN_OLD_TERM))
+        if (before > 1 && injectOnce(Flaw.GOES_BACK_TO_AN_OLD_TERM)) {
             invariants.onSent(raft(new Message.RequestVoteResponse(member.id, 0, 0, false, false, EntryId.ZERO)));
-        if (member.servedIndex > 1 && injectOnce(Flaw.SERVES_AN_OLDER_STATE))
+        }
+        if (member.servedIndex > 1 && injectOnce(Flaw.SERVES_AN_OLDER_STATE)) {
             report(member, status(member), member.servedIndex - 1);
+        }
     }
 
     private void recover(Member member, HardState recovered) {
@@ -275,16 +283,18 @@ final class SimulatedGroup {
         member.serves = true;
         member.servedIndex = member.commitIndex;
         report(member, status(member), member.commitIndex);
-        if (member.term > 1 && injectOnce(Flaw.REPORTS_OLDER_TERM))
+        if (member.term > 1 && injectOnce(Flaw.REPORTS_OLDER_TERM)) {
             report(
                     member,
                     new RaftStatus(RoleName.FOLLOWER, 0, member.term - 1, member.commitIndex, 0),
                     member.commitIndex);
-        if (injectOnce(Flaw.REPORTS_LOWER_COMMIT_INDEX))
+        }
+        if (injectOnce(Flaw.REPORTS_LOWER_COMMIT_INDEX)) {
             report(
                     member,
                     new RaftStatus(RoleName.FOLLOWER, 0, member.term, member.commitIndex - 1, 0),
                     member.commitIndex);
+        }
     }
 
     private RaftStatus status(Member member) {

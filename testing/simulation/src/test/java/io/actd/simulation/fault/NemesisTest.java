@@ -106,9 +106,10 @@ class NemesisTest {
     @Test
     void flippedBit_countsOnceStartFailsAndIsRepaired() {
         int rejectedStarts = 0;
-        for (int variant = 0; variant < 4; variant++)
+        for (int variant = 0; variant < 4; variant++) {
             rejectedStarts +=
                     counted(new Fault(AT, Kind.FLIPPED_BIT, 1, 0, variant)).getOrDefault(Kind.FLIPPED_BIT, 0);
+        }
         assertTrue(rejectedStarts >= 2, "a bit may do no harm: " + rejectedStarts);
     }
 

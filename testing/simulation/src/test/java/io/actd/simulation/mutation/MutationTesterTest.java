@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that all mutants still apply to the sources, and simulates one of them. {@code testing/mutation-test}
- * simulates all.
+ * Tests that all mutants still apply to the sources, and simulates one of them. {@code testing/mutation-test} simulates
+ * all.
  */
 class MutationTesterTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
@@ -35,8 +35,9 @@ class MutationTesterTest {
     void everyMutant_stillApplies(Mutant mutant) throws IOException {
         assertFalse(mutant.reference().isEmpty(), mutant.name());
         assertFalse(mutant.description().isEmpty(), mutant.name());
-        for (var changed : mutant.applyTo(ROOT).entrySet())
+        for (var changed : mutant.applyTo(ROOT).entrySet()) {
             assertNotEquals(Files.readString(ROOT.resolve(changed.getKey())), changed.getValue(), mutant.name());
+        }
     }
 
     @Tag("slow")

@@ -53,9 +53,10 @@ class TrackRecordTest {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 var name = file.getFileName().toString();
-                if (name.endsWith(".java"))
+                if (name.endsWith(".java")) {
                     sources.computeIfAbsent(name.substring(0, name.length() - 5), any -> new ArrayList<>())
                             .add(file);
+                }
                 return FileVisitResult.CONTINUE;
             }
         });

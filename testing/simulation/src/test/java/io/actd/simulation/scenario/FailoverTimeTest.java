@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks in virtual time how soon puts succeed again after a fault of the leader. The election timeout is one second. */
+/**
+ * Checks in virtual time how soon puts succeed again after a fault of the leader. The election timeout is one second.
+ */
 @Tag("slow")
 class FailoverTimeTest {
     private static final int SYNC_MILLIS = 2_000;

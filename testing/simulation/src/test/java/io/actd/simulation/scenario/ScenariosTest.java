@@ -46,8 +46,9 @@ class ScenariosTest {
     void scenario_meetsRequirementsWithoutViolations(String name) {
         var result = ScenarioResult.of(Scenarios.named(name), SEEDS);
         // Some scenarios need one more seed to reach all required events.
-        if (result.failures().isEmpty() && !result.unmetRequirements().isEmpty())
+        if (result.failures().isEmpty() && !result.unmetRequirements().isEmpty()) {
             result = ScenarioResult.of(Scenarios.named(name), SEEDS + 1);
+        }
         var failures = result.failures().stream().map(Failure::toString).toList();
         assertEquals(List.of(), failures);
         assertEquals(List.of(), result.unmetRequirements());

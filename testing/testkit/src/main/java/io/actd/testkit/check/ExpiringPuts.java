@@ -14,8 +14,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A workload of puts with a TTL, some of them with sequential keys. Clients record them as plain puts, because their keys
- * imply their options. {@link #resolve} then states what each should have written, for the other checkers to verify.
+ * A workload of puts with a TTL, some of them with sequential keys. Clients record them as plain puts, because their
+ * keys imply their options. {@link #resolve} then states what each should have written, for the other checkers to
+ * verify.
  */
 public final class ExpiringPuts {
     private static final Duration TTL = Duration.ofSeconds(2);
@@ -80,16 +81,17 @@ public final class ExpiringPuts {
     }
 
     /**
-     * Returns the leases of the acknowledged puts among these operations that wrote the last value of their key. Keys that
-     * were written again after they had expired are left out, because a {@link LeaseHistory} allows one deletion.
+     * Returns the leases of the acknowledged puts among these operations that wrote the last value of their key. Keys
+     * that were written again after they had expired are left out, because a {@link LeaseHistory} allows one deletion.
      */
     public static List<LeaseHistory> leases(List<Operation> operations, List<Event> log) {
         Map<ByteString, KeyValue> lastByKey = new HashMap<>();
         var recreated = new HashSet<ByteString>();
         for (Event event : log) {
             var written = event.getKv();
-            if (isExpiring(written) && lastByKey.put(written.getKey(), written) != null && written.getVersion() == 1)
+            if (isExpiring(written) && lastByKey.put(written.getKey(), written) != null && written.getVersion() == 1) {
                 recreated.add(written.getKey());
+            }
         }
         lastByKey.keySet().removeAll(recreated);
         Map<ByteString, KeyValue> byValue = new HashMap<>();

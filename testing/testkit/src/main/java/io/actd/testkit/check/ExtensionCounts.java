@@ -23,7 +23,9 @@ public record ExtensionCounts(long expiringPuts, long undos, long quotaRejection
         for (var operation : operations) {
             if (operation.outcome() instanceof Operation.Success(var response)) {
                 if (operation.request() instanceof PutRequest put
-                        && put.getKey().startsWith(ExpiringPuts.PREFIX)) expiringPuts++;
+                        && put.getKey().startsWith(ExpiringPuts.PREFIX)) {
+                    expiringPuts++;
+                }
                 if (response instanceof UndoResponse && Operation.modifiedStore(response)) undos++;
             } else if (operation.outcome() instanceof Operation.Failure(var reason)
                     && reason.startsWith(EtcdError.QUOTA_EXCEEDED.text())) {

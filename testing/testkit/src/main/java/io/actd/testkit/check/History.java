@@ -100,7 +100,10 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
         CORRECT_EVENTS,
         /** A response equals that of the model at its revision. */
         CORRECT_RESPONSE,
-        /** No response is older than a revision that was complete, or shown to a watch, before the call; a write is newer. */
+        /**
+         * No response is older than a revision that was complete, or shown to a watch, before the call; a write is
+         * newer.
+         */
         NOT_STALE,
         /** The revisions in a member's responses to one client never decrease, not even for serializable reads. */
         MONOTONIC_SESSION,

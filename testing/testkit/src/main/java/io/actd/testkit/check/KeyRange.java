@@ -15,9 +15,7 @@ public final class KeyRange {
 
     /** Whether the key lies in the range (spec K-1…K-3). */
     public static boolean contains(ByteString start, ByteString end, ByteString key) {
-        if (end.isEmpty()) {
-            return key.equals(start);
-        }
+        if (end.isEmpty()) return key.equals(start);
         return ORDER.compare(start, key) <= 0 && (end.equals(ZERO) || ORDER.compare(key, end) < 0);
     }
 

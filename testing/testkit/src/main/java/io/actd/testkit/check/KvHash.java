@@ -61,11 +61,8 @@ public final class KvHash {
             List<Event> events = model.events(main);
             for (int sub = 0; sub < events.size(); sub++) {
                 ByteString key = events.get(sub).getKv().getKey();
-                if (isDelete(events.get(sub))) {
-                    latest.remove(key);
-                } else {
-                    latest.put(key, new RevisionKey(main, sub));
-                }
+                if (isDelete(events.get(sub))) latest.remove(key);
+                else latest.put(key, new RevisionKey(main, sub));
             }
         }
         return new HashSet<>(latest.values());

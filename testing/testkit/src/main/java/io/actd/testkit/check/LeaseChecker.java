@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * Verifies that leases live for at least their TTL, that a lease which is gone is never renewed, and that no key is
- * attached to such a lease (spec L-2, L-4, L-5; track record L1, L3). {@link LeaseExpiryChecker} verifies that
- * leases do not live too long.
+ * attached to such a lease (spec L-2, L-4, L-5; track record L1, L3). {@link LeaseExpiryChecker} verifies that leases
+ * do not live too long.
  */
 public final class LeaseChecker {
     private final double fastestClock;
@@ -37,13 +37,15 @@ public final class LeaseChecker {
         long gone = revocations.goneNanos(lease);
         long guaranteedNanos = (long) (lease.ttlNanos() / fastestClock);
         for (Renewal renewal : lease.renewals()) {
-            if (renewal.callNanos() > gone)
+            if (renewal.callNanos() > gone) {
                 report(Rule.LEASE_STAYS_GONE, "gone at " + gone + ", renewed by " + renewal + ": " + lease);
-            else if (!lease.revoked() && gone < renewal.callNanos() + guaranteedNanos)
+            } else if (!lease.revoked() && gone < renewal.callNanos() + guaranteedNanos) {
                 report(Rule.LEASE_NOT_EARLY, "gone at " + gone + " after " + renewal + ": " + lease);
+            }
         }
-        for (KeyValue orphan : revocations.orphanedKeys(lease))
+        for (KeyValue orphan : revocations.orphanedKeys(lease)) {
             report(Rule.LEASE_LEAVES_NOTHING, orphan + " outlived " + lease);
+        }
     }
 
     private void report(Rule rule, String evidence) {

@@ -3,12 +3,13 @@ package io.actd.testkit.check;
 import java.time.Duration;
 
 /**
- * Verifies on real processes that a lease which is no longer renewed expires in time (spec L-5, L-6). A client asks the leader for the
- * remaining TTL again and again, and passes each response that shows the lease to {@link #check}. Not thread-safe.
+ * Verifies on real processes that a lease which is no longer renewed expires in time (spec L-5, L-6). A client asks the
+ * leader for the remaining TTL again and again, and passes each response that shows the lease to {@link #check}. Not
+ * thread-safe.
  *
- * <p>The verdict does not depend on the speed of the machine. Each leader sets its own deadline with the TTL that it reports, so elections
- * and restarts need no allowance. After the deadline, the checker counts <i>rounds</i> instead of time. A round is a pause, an acknowledged
- * write and another response. A cluster that is stalled completes no round,
+ * <p>The verdict does not depend on the speed of the machine. Each leader sets its own deadline with the TTL that it
+ * reports, so elections and restarts need no allowance. After the deadline, the checker counts <i>rounds</i> instead of
+ * time. A round is a pause, an acknowledged write and another response. A cluster that is stalled completes no round,
  * and a long wait for a response moves the deadline, because a pause of the leader does not count against a lease.
  */
 public final class LeaseExpiryChecker {
@@ -39,7 +40,9 @@ public final class LeaseExpiryChecker {
         this.unknownRenewals = ttl.multipliedBy(unknownKeepAlives);
     }
 
-    /** Returns whether the deadline has passed at this time, so that the client should write before its next request. */
+    /**
+     * Returns whether the deadline has passed at this time, so that the client should write before its next request.
+     */
     public boolean isOverdue(long nanos) {
         return nanos > deadlineNanos;
     }
@@ -56,8 +59,9 @@ public final class LeaseExpiryChecker {
      * @param endsRound whether a write that began after the deadline was acknowledged since the previous response
      */
     public String check(long raftTerm, long remainingSeconds, long returnNanos, boolean endsRound) {
-        if (remainingSeconds > maxTtl.toSeconds())
+        if (remainingSeconds > maxTtl.toSeconds()) {
             return "LEASE_TRUE_TTL " + remainingSeconds + " s remain, but the maximum is " + maxTtl;
+        }
         if (raftTerm != term) {
             // This response sets no deadline, because it may have the TTL of the previous leader.
             term = raftTerm;

@@ -23,8 +23,9 @@ final class LeaseRevocations {
     LeaseRevocations(History history) {
         for (Event event : history.log()) add(event);
         for (Operation operation : history.operations()) {
-            if (operation.outcome() instanceof Operation.Success success)
+            if (operation.outcome() instanceof Operation.Success success) {
                 add(operation, Operation.revision(success.response()));
+            }
         }
         long earliest = Long.MAX_VALUE;
         for (Map.Entry<Long, Long> seen : firstSeen.descendingMap().entrySet()) {
@@ -40,15 +41,17 @@ final class LeaseRevocations {
             last.remove(keyValue.getKey());
         } else {
             last.put(keyValue.getKey(), keyValue);
-            if (keyValue.getLease() != 0)
+            if (keyValue.getLease() != 0) {
                 attached.computeIfAbsent(keyValue.getLease(), lease -> new ArrayList<>())
                         .add(keyValue);
+            }
         }
     }
 
     private void add(Operation operation, long revision) {
-        if (operation.request() instanceof LeaseRevokeRequest revoke)
+        if (operation.request() instanceof LeaseRevokeRequest revoke) {
             revokedNanos.merge(revoke.getID(), operation.returnNanos(), Math::min);
+        }
         firstSeen.merge(revision, operation.returnNanos(), Math::min);
     }
 

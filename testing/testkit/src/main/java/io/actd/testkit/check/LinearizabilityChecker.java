@@ -152,8 +152,9 @@ public final class LinearizabilityChecker<S> {
         Stream.Builder<TimelineEvent> events = Stream.builder();
         for (int i = 0; i < operations.size(); i++) {
             events.add(new TimelineEvent(operations.get(i).callNanos(), false, i));
-            if (hasReturned(operations.get(i)))
+            if (hasReturned(operations.get(i))) {
                 events.add(new TimelineEvent(operations.get(i).returnNanos(), true, i));
+            }
         }
         Node head = new Node(-1, null);
         Node last = head;

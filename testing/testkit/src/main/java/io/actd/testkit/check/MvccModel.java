@@ -57,9 +57,7 @@ public final class MvccModel {
     /** Executes the request and keeps its changes. */
     public Applied apply(Message request) {
         Applied applied = evaluate(request);
-        if (!applied.events().isEmpty()) {
-            append(applied.events());
-        }
+        if (!applied.events().isEmpty()) append(applied.events());
         return applied;
     }
 
@@ -69,11 +67,8 @@ public final class MvccModel {
         for (Event event : events) {
             KeyValue keyValue = event.getKv();
             history.computeIfAbsent(keyValue.getKey(), key -> new ArrayList<>()).add(event);
-            if (event.getType() == Event.EventType.PUT) {
-                live.put(keyValue.getKey(), keyValue);
-            } else {
-                live.remove(keyValue.getKey());
-            }
+            if (event.getType() == Event.EventType.PUT) live.put(keyValue.getKey(), keyValue);
+            else live.remove(keyValue.getKey());
         }
     }
 
@@ -105,9 +100,7 @@ public final class MvccModel {
         for (int i = changes.size() - 1; i >= 0; i--) {
             Event change = changes.get(i);
             if (change.getKv().getModRevision() <= atRevision) {
-                if (change.getType() == Event.EventType.PUT) {
-                    into.add(change.getKv());
-                }
+                if (change.getType() == Event.EventType.PUT) into.add(change.getKv());
                 return;
             }
         }
@@ -139,11 +132,8 @@ public final class MvccModel {
             keyValues(start, end, begin).forEach(keyValue -> keyValues.put(keyValue.getKey(), keyValue));
             for (Event event : events) {
                 ByteString key = event.getKv().getKey();
-                if (event.getType() == Event.EventType.DELETE) {
-                    keyValues.remove(key);
-                } else if (KeyRange.contains(start, end, key)) {
-                    keyValues.put(key, event.getKv());
-                }
+                if (event.getType() == Event.EventType.DELETE) keyValues.remove(key);
+                else if (KeyRange.contains(start, end, key)) keyValues.put(key, event.getKv());
             }
             return List.copyOf(keyValues.values());
         }
@@ -165,9 +155,7 @@ public final class MvccModel {
                     .setVersion(before.isEmpty() ? 1 : before.get(0).getVersion() + 1);
             events.add(Event.newBuilder().setKv(keyValue).build());
             PutResponse.Builder response = PutResponse.newBuilder().setHeader(header());
-            if (request.getPrevKv() && !before.isEmpty()) {
-                response.setPrevKv(before.get(0));
-            }
+            if (request.getPrevKv() && !before.isEmpty()) response.setPrevKv(before.get(0));
             return response.build();
         }
 
@@ -279,9 +267,7 @@ public final class MvccModel {
                         case VALUE -> KeyRange.ORDER.compare(keyValue.getValue(), compare.getValue());
                         default -> throw new IllegalArgumentException(compare.toString());
                     };
-            if (compare.getTarget() == Compare.CompareTarget.VALUE && keyValues.isEmpty()) {
-                return false;
-            }
+            if (compare.getTarget() == Compare.CompareTarget.VALUE && keyValues.isEmpty()) return false;
             return switch (compare.getResult()) {
                 case EQUAL -> order == 0;
                 case NOT_EQUAL -> order != 0;

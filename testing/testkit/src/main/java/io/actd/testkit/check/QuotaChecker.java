@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Counts the keys of {@link QuotaWorkload} at each revision of the log, and compares them with the limits and the reported usage. */
+/**
+ * Counts the keys of {@link QuotaWorkload} at each revision of the log, and compares them with the limits and the
+ * reported usage.
+ */
 public final class QuotaChecker {
     /**
      * A linearizable list of the quotas. A member does not read the usage atomically with the header's revision.

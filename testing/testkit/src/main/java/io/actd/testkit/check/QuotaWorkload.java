@@ -14,8 +14,9 @@ import io.actd.protocol.extension.UndoRequest;
 import java.util.SplittableRandom;
 
 /**
- * The requests of one client under a prefix with a quota, which they often try to exceed. Each round reads the prefix, writes
- * twice, and undoes some or all keys. {@link RevisionOrderChecker} verifies the undos, and {@link QuotaChecker} the quota.
+ * The requests of one client under a prefix with a quota, which they often try to exceed. Each round reads the prefix,
+ * writes twice, and undoes some or all keys. {@link RevisionOrderChecker} verifies the undos, and {@link QuotaChecker}
+ * the quota.
  */
 public final class QuotaWorkload {
     /** The number of requests in a round. */

@@ -32,8 +32,9 @@ final class RevisionErrorChecker {
     static List<Violation> check(History history, RevisionTimeline completed, RevisionTimeline compactions) {
         RevisionErrorChecker checker = new RevisionErrorChecker(completed, compactions);
         for (Operation operation : history.operations()) {
-            if (operation.outcome() instanceof Operation.Failure failure)
+            if (operation.outcome() instanceof Operation.Failure failure) {
                 checker.checkError(operation, failure.reason());
+            }
         }
         return checker.violations;
     }
@@ -48,8 +49,9 @@ final class RevisionErrorChecker {
         if (operation.isSerializable()) return;
         long newest = revisions(operation.request()).max().orElse(0);
         long complete = Math.max(1, completed.before(operation.callNanos())); // the empty store is at 1
-        if (newest <= complete)
+        if (newest <= complete) {
             report(Rule.NOT_STALE, "rejected as future although complete up to " + complete + ": " + operation);
+        }
     }
 
     /** A range is rejected below the compacted revision, a compaction also at that revision. */
@@ -57,8 +59,9 @@ final class RevisionErrorChecker {
         long requested = compactions.before(operation.returnNanos());
         long readable = operation.request() instanceof CompactionRequest ? requested + 1 : requested;
         long oldest = revisions(operation.request()).min().orElse(Long.MAX_VALUE);
-        if (oldest >= readable)
+        if (oldest >= readable) {
             report(Rule.TRUE_COMPACTION, "no compaction was requested beyond " + requested + ": " + operation);
+        }
     }
 
     /** The revisions that a request names, in both branches of a txn. */

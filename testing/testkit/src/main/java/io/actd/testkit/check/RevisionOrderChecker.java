@@ -23,9 +23,9 @@ import java.util.TreeMap;
 /**
  * Verifies a history by the order of its revisions, instead of searching for an order.
  *
- * <p>The log gives the order of all writes, also of those with unknown outcome, because each put has a unique value. The writes
- * are replayed on a {@link MvccModel}; each event, each response and the real time of each call must fit. This takes O(n log n) plus
- * the time of the model's reads.
+ * <p>The log gives the order of all writes, also of those with unknown outcome, because each put has a unique value.
+ * The writes are replayed on a {@link MvccModel}; each event, each response and the real time of each call must fit.
+ * This takes O(n log n) plus the time of the model's reads.
  */
 public final class RevisionOrderChecker {
     private static final int MAX_VIOLATIONS = 3;
@@ -62,9 +62,7 @@ public final class RevisionOrderChecker {
         history.operations().forEach(this::classify);
         checkReadsAt(1);
         for (List<Event> revision : splitLog()) {
-            if (violations.size() >= MAX_VIOLATIONS) {
-                return violations;
-            }
+            if (violations.size() >= MAX_VIOLATIONS) return violations;
             replay(revision);
             checkReadsAt(model.revision());
         }
@@ -87,24 +85,18 @@ public final class RevisionOrderChecker {
         switch (operation.outcome()) {
             case Operation.Success success -> classify(operation, success.response());
             case Operation.Unknown unknown -> {
-                if (values(operation.request()).stream().noneMatch(putsInLog::contains)) {
-                    unknownDeletes.add(operation);
-                }
+                if (values(operation.request()).stream().noneMatch(putsInLog::contains)) unknownDeletes.add(operation);
             }
             case Operation.Failure failure -> {}
         }
-        for (ByteString value : values(operation.request())) {
-            byValue.put(value, operation);
-        }
+        for (ByteString value : values(operation.request())) byValue.put(value, operation);
     }
 
     private void classify(Operation operation, Message response) {
         long revision = Operation.revision(response);
         if (Operation.modifiedStore(response)) {
             Operation other = writeAt.putIfAbsent(revision, operation);
-            if (other != null) {
-                report(Rule.ONE_WRITE_PER_REVISION, revision + ": " + other + " and " + operation);
-            }
+            if (other != null) report(Rule.ONE_WRITE_PER_REVISION, revision + ": " + other + " and " + operation);
         } else {
             othersAt.computeIfAbsent(revision, key -> new ArrayList<>()).add(operation);
         }
@@ -143,9 +135,7 @@ public final class RevisionOrderChecker {
                     Rule.CORRECT_EVENTS,
                     revision + ": " + events + " but expected " + applied.events() + " of " + write);
         }
-        if (write.outcome() instanceof Operation.Failure) {
-            report(Rule.NO_REJECTED_WRITE, revision + ": " + write);
-        }
+        if (write.outcome() instanceof Operation.Failure) report(Rule.NO_REJECTED_WRITE, revision + ": " + write);
         if (!unknownDeletes.has(write) && !executed.add(write)) {
             report(Rule.AT_MOST_ONCE, "again at " + revision + ": " + write);
         }
@@ -158,12 +148,13 @@ public final class RevisionOrderChecker {
         checkNotFromFuture(write);
     }
 
-    /** Finds the operation that made these events: an acknowledged write, a lease revocation, or a write of unknown outcome. */
+    /**
+     * Finds the operation that made these events: an acknowledged write, a lease revocation, or a write of unknown
+     * outcome.
+     */
     private Optional<Operation> writer(long revision, List<Event> events) {
         Operation acknowledged = writeAt.get(revision);
-        if (acknowledged != null) {
-            return Optional.of(acknowledged);
-        }
+        if (acknowledged != null) return Optional.of(acknowledged);
         // One of the revocations that returned this revision may have made it, if the revision was not complete at its
         // call. Of several, the earliest call is the easiest to fit. The others found nothing left to delete.
         Optional<Operation> revoked = othersAt.getOrDefault(revision, List.of()).stream()
@@ -195,9 +186,7 @@ public final class RevisionOrderChecker {
     /** An expired lease counts as revoked by an unknown client at any time. */
     private Optional<Operation> expiry(List<Event> events) {
         long lease = model.lease(events.get(0).getKv().getKey());
-        if (!history.expirableLeases().contains(lease)) {
-            return Optional.empty();
-        }
+        if (!history.expirableLeases().contains(lease)) return Optional.empty();
         LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
         return Optional.of(Operation.unknown(-1, revoke, Long.MIN_VALUE));
     }
@@ -228,9 +217,7 @@ public final class RevisionOrderChecker {
 
     private void checkReadsAt(long revision) {
         List<Operation> reads = othersAt.remove(revision);
-        if (reads == null) {
-            return;
-        }
+        if (reads == null) return;
         for (Operation read : reads) {
             MvccModel.Applied applied = model.evaluate(read.request());
             if (!applied.events().isEmpty()) {
@@ -248,9 +235,7 @@ public final class RevisionOrderChecker {
     private void checkResponse(Operation operation, Message expected) {
         if (operation.outcome() instanceof Operation.Success success) {
             Message actual = withoutIds(success.response());
-            if (!actual.equals(expected)) {
-                report(Rule.CORRECT_RESPONSE, "expected " + expected + " for " + operation);
-            }
+            if (!actual.equals(expected)) report(Rule.CORRECT_RESPONSE, "expected " + expected + " for " + operation);
         }
     }
 

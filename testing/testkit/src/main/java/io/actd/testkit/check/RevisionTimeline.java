@@ -22,8 +22,9 @@ final class RevisionTimeline {
     static RevisionTimeline completed(History history) {
         var reached = new TreeMap<Long, Long>();
         for (Operation operation : history.operations()) {
-            if (operation.outcome() instanceof Operation.Success success)
+            if (operation.outcome() instanceof Operation.Success success) {
                 reached.merge(operation.returnNanos(), Operation.revision(success.response()), Math::max);
+            }
         }
         for (History.Watch watch : history.watches()) {
             for (History.TimedResponse timed : watch.timedResponses()) {
@@ -38,8 +39,9 @@ final class RevisionTimeline {
         var reached = new TreeMap<Long, Long>();
         for (Operation operation : history.operations()) {
             boolean rejected = operation.outcome() instanceof Operation.Failure;
-            if (!rejected && operation.request() instanceof CompactionRequest compaction)
+            if (!rejected && operation.request() instanceof CompactionRequest compaction) {
                 reached.merge(operation.callNanos(), compaction.getRevision(), Math::max);
+            }
         }
         return new RevisionTimeline(reached);
     }

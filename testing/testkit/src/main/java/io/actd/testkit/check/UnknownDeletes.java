@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Deletes and undos of unknown outcome. They have no unique value, so several of them could have made the same revision. This
- * class maintains a bipartite matching of deletes and revisions, and revises an earlier choice if a later revision
- * needs it.
+ * Deletes and undos of unknown outcome. They have no unique value, so several of them could have made the same
+ * revision. This class maintains a bipartite matching of deletes and revisions, and revises an earlier choice if a
+ * later revision needs it.
  */
 final class UnknownDeletes {
     private final Set<Operation> all = new LinkedHashSet<>();

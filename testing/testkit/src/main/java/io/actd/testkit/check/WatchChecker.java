@@ -39,15 +39,11 @@ final class WatchChecker {
         Map<ByteString, KeyValue> live = new HashMap<>();
         for (Event event : log) {
             KeyValue keyValue = event.getKv();
-            if (!KeyRange.contains(watch.key(), watch.rangeEnd(), keyValue.getKey())) {
-                continue;
-            }
+            if (!KeyRange.contains(watch.key(), watch.rangeEnd(), keyValue.getKey())) continue;
             boolean put = event.getType() == Event.EventType.PUT;
             KeyValue before = put ? live.put(keyValue.getKey(), keyValue) : live.remove(keyValue.getKey());
             boolean matches = keyValue.getModRevision() >= watch.from() && (put ? watch.puts() : watch.deletes());
-            if (matches) {
-                expected.add(new Expected(event, before));
-            }
+            if (matches) expected.add(new Expected(event, before));
         }
     }
 
@@ -56,22 +52,16 @@ final class WatchChecker {
         for (History.TimedResponse timed : watch.timedResponses()) {
             checker.checkedResponses++;
             checker.checkResponse(timed.response(), compactions.before(timed.nanos()));
-            if (!checker.violations.isEmpty()) {
-                break;
-            }
+            if (!checker.violations.isEmpty()) break;
         }
         return checker.violations;
     }
 
     /** @param compacted the highest revision for which a compaction had been requested when the response came */
     private void checkResponse(WatchResponse response, long compacted) {
-        if (response.getCreated()) {
-            atStart = true;
-        }
+        if (response.getCreated()) atStart = true;
         for (Event event : response.getEventsList()) {
-            if (!checkEvent(event, compacted)) {
-                return;
-            }
+            if (!checkEvent(event, compacted)) return;
         }
         if (response.getEventsCount() > 0) {
             checkAtomic(response);
@@ -100,15 +90,9 @@ final class WatchChecker {
                 .filter(i -> expected.get(i).event().equals(withoutPrevKv(event)))
                 .findFirst()
                 .orElse(-1);
-        if (at == -1) {
-            return Rule.WATCH_TRUE_EVENTS;
-        }
-        if (at < seen) {
-            return Rule.WATCH_UNIQUE;
-        }
-        if (comesLater(expected.get(seen).event())) {
-            return Rule.WATCH_ORDERED;
-        }
+        if (at == -1) return Rule.WATCH_TRUE_EVENTS;
+        if (at < seen) return Rule.WATCH_UNIQUE;
+        if (comesLater(expected.get(seen).event())) return Rule.WATCH_ORDERED;
         return atStart ? Rule.WATCH_RESUMABLE : Rule.WATCH_RELIABLE;
     }
 
@@ -145,12 +129,14 @@ final class WatchChecker {
      * between.
      */
     private void checkCompactCancellation(long reported, long compacted) {
-        if (reported > compacted)
+        if (reported > compacted) {
             report(
                     Rule.TRUE_COMPACTION,
                     "reports a compaction to " + reported + ", but the highest requested is " + compacted);
-        if (next >= reported)
+        }
+        if (next >= reported) {
             report(Rule.WATCH_GOES_ON, "needs " + next + ", cancelled for a compaction to " + reported);
+        }
     }
 
     private void checkPrevKv(Event event, @Nullable KeyValue before, long compacted) {

@@ -107,8 +107,9 @@ public final class WindowedLinearizabilityChecker {
         long latestCall = Long.MIN_VALUE;
         for (List<Operation> window : all) {
             for (Operation operation : window) {
-                if (operation.returnNanos() < latestCall)
+                if (operation.returnNanos() < latestCall) {
                     failures.add("returned before a call of an earlier window began: " + operation);
+                }
             }
             for (Operation operation : window) latestCall = Math.max(latestCall, operation.callNanos());
         }
@@ -177,8 +178,9 @@ public final class WindowedLinearizabilityChecker {
                 .toList();
         var start = new KeyValueModel(model.keyValues(KeyRange.ZERO, KeyRange.ZERO, begin));
         var verdict = new LinearizabilityChecker<>(start, MAX_CONFIGURATIONS).check(known);
-        if (verdict != LinearizabilityChecker.Verdict.LINEARIZABLE)
+        if (verdict != LinearizabilityChecker.Verdict.LINEARIZABLE) {
             failures.add(verdict + " after revision " + begin + ": " + known);
+        }
         return end;
     }
 
@@ -192,13 +194,14 @@ public final class WindowedLinearizabilityChecker {
         for (Event event : events) {
             KeyValue keyValue = event.getKv();
             var op = RequestOp.newBuilder();
-            if (event.getType() == Event.EventType.DELETE)
+            if (event.getType() == Event.EventType.DELETE) {
                 op.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(keyValue.getKey()));
-            else
+            } else {
                 op.setRequestPut(PutRequest.newBuilder()
                         .setKey(keyValue.getKey())
                         .setValue(keyValue.getValue())
                         .setLease(keyValue.getLease()));
+            }
             txn.addSuccess(op);
         }
         return Operation.unknown(-1, txn.build(), Long.MIN_VALUE);

@@ -130,9 +130,7 @@ final class Histories {
     static <T> Optional<Integer> randomIndex(List<T> list, SplittableRandom random, Predicate<T> predicate) {
         List<Integer> indices = new ArrayList<>();
         for (int i = 0; i < list.size(); i++) {
-            if (predicate.test(list.get(i))) {
-                indices.add(i);
-            }
+            if (predicate.test(list.get(i))) indices.add(i);
         }
         return indices.isEmpty() ? Optional.empty() : Optional.of(indices.get(random.nextInt(indices.size())));
     }

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The whole store with its revisions, as a model for {@link LinearizabilityChecker}. With it the search checks exactly the same as the
- * {@link RevisionOrderChecker}, but without the order that the revisions claim. The log counts as the response to one more
- * call, made after all others.
+ * The whole store with its revisions, as a model for {@link LinearizabilityChecker}. With it the search checks exactly
+ * the same as the {@link RevisionOrderChecker}, but without the order that the revisions claim. The log counts as the
+ * response to one more call, made after all others.
  */
 final class LogModel implements LinearizabilityChecker.Model<LogModel.State> {
     private static final int MAX_CONFIGURATIONS = 100_000;
@@ -58,13 +58,9 @@ final class LogModel implements LinearizabilityChecker.Model<LogModel.State> {
                     case Operation.Failure failure -> applied.equals(MvccModel.Applied.REJECTED);
                     case Operation.Unknown unknown -> true;
                 };
-        if (!matches) {
-            return Optional.empty();
-        }
+        if (!matches) return Optional.empty();
         List<List<Event>> after = new ArrayList<>(before.revisions());
-        if (!applied.events().isEmpty()) {
-            after.add(applied.events());
-        }
+        if (!applied.events().isEmpty()) after.add(applied.events());
         return Optional.of(new State(after));
     }
 

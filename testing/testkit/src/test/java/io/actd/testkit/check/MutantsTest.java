@@ -21,9 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests the checkers: each accepts every correct history and rejects every history with a false response. That a mutated
- * history really is wrong is proven without the checker: by a search that finds no order, or by a simple scan for the
- * violated invariant.
+ * Tests the checkers: each accepts every correct history and rejects every history with a false response. That a
+ * mutated history really is wrong is proven without the checker: by a search that finds no order, or by a simple scan
+ * for the violated invariant.
  */
 @Tag("slow")
 class MutantsTest {
@@ -56,7 +56,9 @@ class MutantsTest {
         }
     }
 
-    /** Some mutated histories are still correct: then the search finds an order, and the checker must accept them, too. */
+    /**
+     * Some mutated histories are still correct: then the search finds an order, and the checker must accept them, too.
+     */
     @ParameterizedTest
     @EnumSource
     void mutatedWindow_isCaught(Mutation mutation) {

@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Ways in which a server's responses or its log could be false. Each turns a correct history into a wrong one, if the history
- * has a place for it. {@link LogModel} proves that the history is wrong: it finds no order.
+ * Ways in which a server's responses or its log could be false. Each turns a correct history into a wrong one, if the
+ * history has a place for it. {@link LogModel} proves that the history is wrong: it finds no order.
  */
 enum Mutation {
     SWAP_TWO_RESPONSES {

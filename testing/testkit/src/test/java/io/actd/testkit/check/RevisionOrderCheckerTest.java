@@ -101,7 +101,9 @@ class RevisionOrderCheckerTest {
         assertEquals(List.of(), violatedRules(List.of(PUT_A, PUT_B), WRITE_A, unknown));
     }
 
-    /** Two deletes have an unknown outcome. The txn could have made either revision, the other delete only the first. */
+    /**
+     * Two deletes have an unknown outcome. The txn could have made either revision, the other delete only the first.
+     */
     @Test
     void deletesOfUnknownOutcome_areMatchedToRevisions() {
         var either = TxnRequest.newBuilder()

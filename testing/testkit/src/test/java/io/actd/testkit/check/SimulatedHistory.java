@@ -37,7 +37,9 @@ final class SimulatedHistory {
     private final boolean readsHistory;
     private final boolean compacts;
 
-    /** The times at which revisions were made, from revision 1 on, and the times of compactions with their revisions. */
+    /**
+     * The times at which revisions were made, from revision 1 on, and the times of compactions with their revisions.
+     */
     static final class Timeline {
         private final List<Long> createdNanos = new ArrayList<>(List.of(0L));
         private final TreeMap<Long, Long> compactions = new TreeMap<>(); // by time
@@ -117,8 +119,9 @@ final class SimulatedHistory {
                 };
         boolean compaction = request instanceof CompactionRequest;
         if (requested > model.revision()) return new Operation.Failure(EtcdError.FUTURE_REVISION.text());
-        if (requested > 0 && requested < timeline.compacted() + (compaction ? 1 : 0))
+        if (requested > 0 && requested < timeline.compacted() + (compaction ? 1 : 0)) {
             return new Operation.Failure(EtcdError.COMPACTED.text());
+        }
         if (compaction) timeline.compactions.put(nanos, requested);
         Message response = model.apply(request).response();
         if (model.revision() > timeline.createdNanos.size()) timeline.createdNanos.add(nanos);
@@ -187,8 +190,9 @@ final class SimulatedHistory {
                         .setTarget(Compare.CompareTarget.CREATE)
                         .setResult(Compare.CompareResult.EQUAL))
                 .addSuccess(RequestOp.newBuilder().setRequestPut(first));
-        if (!second.getKey().equals(first.getKey()))
+        if (!second.getKey().equals(first.getKey())) {
             txn.addSuccess(RequestOp.newBuilder().setRequestPut(second));
+        }
         if (random.nextBoolean()) txn.addSuccess(RequestOp.newBuilder().setRequestTxn(nested(number, first, second)));
         return txn.addFailure(RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key())))
@@ -206,8 +210,9 @@ final class SimulatedHistory {
                         .setVersion(random.nextInt(3)))
                 .addFailure(RequestOp.newBuilder()
                         .setRequestRange(RangeRequest.newBuilder().setKey(first.getKey())));
-        if (!third.getKey().equals(first.getKey()) && !third.getKey().equals(second.getKey()))
+        if (!third.getKey().equals(first.getKey()) && !third.getKey().equals(second.getKey())) {
             txn.addSuccess(RequestOp.newBuilder().setRequestPut(third));
+        }
         return txn.build();
     }
 
@@ -227,9 +232,7 @@ final class SimulatedHistory {
     /** All events of a model. */
     static List<Event> log(MvccModel model) {
         List<Event> log = new ArrayList<>();
-        for (long revision = 2; revision <= model.revision(); revision++) {
-            log.addAll(model.events(revision));
-        }
+        for (long revision = 2; revision <= model.revision(); revision++) log.addAll(model.events(revision));
         return log;
     }
 

@@ -124,8 +124,9 @@ final class SimulatedLeases {
             add(id, ttl, renewals, true, revoked, revoked + 50);
         } else {
             long end = renewed + ttl + random.nextLong(GRACE_NANOS / 2);
-            if (newLeaderNanos < renewed + ttl) // the new leader may or may not know the remaining TTL
-            end = Math.max(end, newLeaderNanos + random.nextLong(ttl + ELECTION_NANOS));
+            if (newLeaderNanos < renewed + ttl) { // the new leader may or may not know the remaining TTL
+                end = Math.max(end, newLeaderNanos + random.nextLong(ttl + ELECTION_NANOS));
+            }
             add(id, ttl, renewals, false, end, random.nextBoolean() ? LeaseHistory.NEVER : end + 60);
         }
     }

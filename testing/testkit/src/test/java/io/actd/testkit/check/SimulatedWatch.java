@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Makes the responses that a correct server gives to a watch, with broken streams and progress notifications. Events sent late may
- * be compacted by then: the server leaves out their previous key-values, or cancels the watch.
+ * Makes the responses that a correct server gives to a watch, with broken streams and progress notifications. Events
+ * sent late may be compacted by then: the server leaves out their previous key-values, or cancels the watch.
  */
 final class SimulatedWatch {
     private static final int MAX_DELAY_NANOS = 400;
@@ -60,11 +60,12 @@ final class SimulatedWatch {
             KeyValue before = live.get(event.getKv().getKey());
             if (event.getType() == Event.EventType.PUT) live.put(event.getKv().getKey(), event.getKv());
             else live.remove(event.getKv().getKey());
-            if (revision >= wanted.from() && matches(wanted, event))
+            if (revision >= wanted.from() && matches(wanted, event)) {
                 response.addEvents(
                         prevKv && before != null
                                 ? event.toBuilder().setPrevKv(before).build()
                                 : event);
+            }
         }
         send(response, last);
     }
@@ -88,12 +89,14 @@ final class SimulatedWatch {
                     .build());
             return response;
         }
-        if (response.getEventsCount() > 0)
+        if (response.getEventsCount() > 0) {
             add(withoutCompacted(response, compacted)
                     .setHeader(header(revision))
                     .build());
-        if (random.nextInt(8) == 0)
+        }
+        if (random.nextInt(8) == 0) {
             add(WatchResponse.newBuilder().setHeader(header(revision)).build());
+        }
         if (random.nextInt(8) == 0) add(created());
         return WatchResponse.newBuilder();
     }

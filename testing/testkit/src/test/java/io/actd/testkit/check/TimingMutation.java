@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * False responses that only the times of calls and of watch responses reveal: at another time they could be true. Each is put
- * where it violates the invariant named beside it; a simple scan of the history finds the place.
+ * False responses that only the times of calls and of watch responses reveal: at another time they could be true. Each
+ * is put where it violates the invariant named beside it; a simple scan of the history finds the place.
  */
 enum TimingMutation {
     READ_OLDER_THAN_A_WATCH_HAS_SHOWN(Rule.NOT_STALE) {
@@ -159,9 +159,10 @@ enum TimingMutation {
         for (int i = 0; i < history.watches().size(); i++) {
             int which = i;
             Watch watch = history.watches().get(which);
-            for (int at = 1; at < watch.timedResponses().size(); at++)
+            for (int at = 1; at < watch.timedResponses().size(); at++) {
                 change.apply(watch, at)
                         .ifPresent(timedResponses -> mutants.add(withTimedResponses(history, which, timedResponses)));
+            }
         }
         return mutants.isEmpty() ? Optional.empty() : Optional.of(mutants.get(random.nextInt(mutants.size())));
     }

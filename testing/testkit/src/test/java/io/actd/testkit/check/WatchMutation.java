@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Ways in which a server could violate an invariant of a watch. Each violates the invariant named beside it, and proves that with a
- * simple scan of all events shown.
+ * Ways in which a server could violate an invariant of a watch. Each violates the invariant named beside it, and proves
+ * that with a simple scan of all events shown.
  */
 enum WatchMutation {
     SWAP_TWO_RESPONSES(Rule.WATCH_ORDERED) {
@@ -201,8 +201,9 @@ enum WatchMutation {
                     .filter(i -> hasEvents(responses, i))
                     .findFirst()
                     .orElse(-1);
-            if (first == -1 || IntStream.range(first + 1, responses.size()).noneMatch(i -> hasEvents(responses, i)))
+            if (first == -1 || IntStream.range(first + 1, responses.size()).noneMatch(i -> hasEvents(responses, i))) {
                 return Optional.empty();
+            }
             responses.remove(first);
             responses.removeIf(response -> response.getEventsCount() == 0 && !response.getCreated());
             return Optional.of(responses);
@@ -299,8 +300,9 @@ enum WatchMutation {
                 for (Event event : response.getEventsList()) {
                     if (revision(event) <= progressRevision) return true;
                 }
-                if (response.getEventsCount() == 0 && !response.getCreated())
+                if (response.getEventsCount() == 0 && !response.getCreated()) {
                     progressRevision = response.getHeader().getRevision();
+                }
             }
             return false;
         }

@@ -35,10 +35,12 @@ class PeerFrameFuzzTest extends FuzzTarget {
             var envelope = ((Envelope) MessageGenerator.generate(Envelope.getDefaultInstance(), body)).toBuilder();
             if (envelope.hasProbe()) continue; // it is ignored before it is decoded
             if (envelope.hasAlive()) envelope.getAliveBuilder().setVersion(ServerVersion.CURRENT.toString());
-            if (envelope.hasInstallSnapshot())
+            if (envelope.hasInstallSnapshot()) {
                 envelope.getInstallSnapshotBuilder().setLearners(0, 1);
-            if (envelope.hasSnapshotChunk())
+            }
+            if (envelope.hasSnapshotChunk()) {
                 envelope.getSnapshotChunkBuilder().getMetadataBuilder().setLearners(0, 1);
+            }
             seeds.add(MessageCodec.encode(MessageCodec.decode(envelope.build(), 1, 2))
                     .toByteArray());
         }
@@ -65,8 +67,9 @@ class PeerFrameFuzzTest extends FuzzTarget {
         var channel = new EmbeddedChannel(decoder, new ChannelInboundHandlerAdapter() {
             @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                if (!(cause instanceof CorruptedFrameException || cause instanceof TooLongFrameException))
+                if (!(cause instanceof CorruptedFrameException || cause instanceof TooLongFrameException)) {
                     context.fireExceptionCaught(cause);
+                }
             }
         });
         channel.writeInbound(bytes);

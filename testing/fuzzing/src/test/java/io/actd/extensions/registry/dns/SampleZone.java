@@ -27,7 +27,8 @@ final class SampleZone {
             "web/b " + InstanceValue.format("[2001:db8::1]:80", Map.of("a", "b")),
             "prod/db/a " + InstanceValue.format("db.example.com:5432", Map.of("a", "b")),
             "/test/z/alias {\"host\":\"web.z.test\",\"ttl\":30}",
-            "/test/z/web/c {\"host\":\"10.0.0.8\",\"port\":80,\"priority\":1,\"weight\":2,\"mail\":true,\"targetstrip\":1}",
+            "/test/z/web/c"
+                    + " {\"host\":\"10.0.0.8\",\"port\":80,\"priority\":1,\"weight\":2,\"mail\":true,\"targetstrip\":1}",
             "/test/z/web/d {\"text\":\"" + "a".repeat(500) + "\"}");
 
     private static final Name ORIGIN = Name.fromConstantString("z.test.");

@@ -6,14 +6,19 @@ import com.google.protobuf.ByteString;
 import io.actd.fuzzing.FuzzTarget;
 import java.util.List;
 
-/** An input is the key of a check, a space and its definition. No definition may add a line to a probe or to the log. */
+/**
+ * An input is the key of a check, a space and its definition. No definition may add a line to a probe or to the log.
+ */
 class CheckDefinitionFuzzTest extends FuzzTarget {
     @Override
     protected List<byte[]> seeds() {
         return texts(
-                "web/10.0.0.7:80 {\"type\":\"http\",\"path\":\"/a?b=%20\",\"headers\":{\"Host\":\"a\\tb\"},\"interval\":\"1m30s\"}",
-                "web/[::1]:80 {\"type\":\"tcp\",\"target\":\"a.test:1\",\"timeout\":\"1.5s\",\"success_threshold\":2,\"failure_threshold\":1}",
-                "web/a.test:80 {\"type\":\"grpc\",\"service\":\"a\",\"tls\":true,\"tls_skip_verify\":false,\"tls_server_name\":\"b.test\"}");
+                "web/10.0.0.7:80"
+                        + " {\"type\":\"http\",\"path\":\"/a?b=%20\",\"headers\":{\"Host\":\"a\\tb\"},\"interval\":\"1m30s\"}",
+                "web/[::1]:80"
+                        + " {\"type\":\"tcp\",\"target\":\"a.test:1\",\"timeout\":\"1.5s\",\"success_threshold\":2,\"failure_threshold\":1}",
+                "web/a.test:80"
+                        + " {\"type\":\"grpc\",\"service\":\"a\",\"tls\":true,\"tls_skip_verify\":false,\"tls_server_name\":\"b.test\"}");
     }
 
     @Override
