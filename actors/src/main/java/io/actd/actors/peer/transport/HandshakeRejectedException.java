@@ -1,9 +1,8 @@
 package io.actd.actors.peer.transport;
 
-import com.google.common.collect.Iterables;
 import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.netty.handler.codec.DecoderException;
-import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One side of a connection has rejected the handshake. The protocol has only a text for that, which this class
@@ -35,7 +34,9 @@ final class HandshakeRejectedException extends DecoderException {
 
     HandshakeRejectedException(HandshakeResponse response) {
         super(response.getError());
-        this.reason = Iterables.find(
-                List.of(Reason.values()), each -> response.getError().startsWith(each.text));
+        this.reason = Stream.of(Reason.values())
+                .filter(each -> response.getError().startsWith(each.text))
+                .findFirst()
+                .orElseThrow();
     }
 }
