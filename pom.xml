@@ -117,7 +117,10 @@
     <!-- JVMs of tests spend much of their time on loading classes and touching new memory. Members in their own processes verify classes. -->
     <test.startup.args>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages</test.startup.args>
     <!-- Pekko's test kit waits 3 to 10 seconds by default, which a busy machine exceeds. -->
-    <testkit.timeouts>-Dpekko.actor.testkit.typed.single-expect-default=30s -Dpekko.actor.testkit.typed.default-timeout=30s -Dpekko.actor.testkit.typed.system-shutdown-default=30s -Dpekko.logger-startup-timeout=60s</testkit.timeouts>
+    <testkit.timeouts>-Dpekko.actor.testkit.typed.single-expect-default=30s
+      -Dpekko.actor.testkit.typed.default-timeout=30s
+      -Dpekko.actor.testkit.typed.system-shutdown-default=30s
+      -Dpekko.logger-startup-timeout=60s</testkit.timeouts>
     <!-- The number of JVMs among which the test classes of a module are divided; with test.reuse.jvms=false, each gets its own. -->
     <test.jvms>1</test.jvms>
     <test.reuse.jvms>true</test.reuse.jvms>
@@ -130,7 +133,9 @@
     <errorprone.args/>
     <!-- Tests run on a small shared machine. JDK 24+ warns about Pekko's Unsafe and leveldbjni's native calls, and may
          starve actors (JDK-8321335) unless the pool decides by its JDK, as it does in a member. -->
-    <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g -XX:+IgnoreUnrecognizedVMOptions ${test.startup.args} ${testkit.timeouts} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g
+      -XX:+IgnoreUnrecognizedVMOptions ${test.startup.args} ${testkit.timeouts}
+      --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -643,8 +648,12 @@
                   </delete>
                   <!-- The launchers rebuild if this file differs from the output of print_sources in build.sh. -->
                   <property location=".." name="root"/>
+                  <property name="program.modules" value="protocol|raft|persistence|state-machine|actors|requests|grpc-api|extensions|node|cli"/>
                   <sort id="sources">
-                    <fileset defaultexcludes="false" dir="${root}" excludes="deploy/ multi-jvm-tests/ */src/main/scripts/ **/.DS_Store" includes="pom.xml */pom.xml */src/main/"/>
+                    <fileset defaultexcludes="false" dir="${root}" includes="pom.xml */pom.xml */src/main/">
+                      <patternset excludes="*/src/main/scripts/ **/.DS_Store"/>
+                      <filename regex="^(pom.xml|(${program.modules})/)"/>
+                    </fileset>
                   </sort>
                   <pathconvert pathsep=" " property="names" refid="sources">
                     <map from="${root}/" to=""/>
