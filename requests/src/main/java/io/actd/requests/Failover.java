@@ -1,6 +1,7 @@
 package io.actd.requests;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.base.Ticker;
+import com.google.common.cache.CacheBuilder;
 import io.actd.actors.api.Fitness;
 import io.actd.actors.api.Problem;
 import io.actd.actors.member.MemberApi;
@@ -79,11 +80,16 @@ final class Failover {
         this.member = member;
         this.suspectNanos = electionTimeout.toNanos() / 3;
         this.maxQueuedNanos = 2 * electionTimeout.toNanos();
-        this.refused = Caffeine.newBuilder()
-                .executor(Runnable::run)
+        // This cache evicts the oldest call. A full one of Caffeine would decline new calls, and never count them.
+        this.refused = CacheBuilder.newBuilder()
                 .maximumSize(MAX_REMEMBERED_CALLS)
                 .expireAfterAccess(Duration.ofSeconds(5))
-                .ticker(() -> member.state().current().clock().nanoTime())
+                .ticker(new Ticker() {
+                    @Override
+                    public long read() {
+                        return member.state().current().clock().nanoTime();
+                    }
+                })
                 .<Integer, Attempts>build()
                 .asMap();
         member.onFitnessChanged(() -> openCalls().forEach(this::checkOpen));
