@@ -119,7 +119,10 @@ class DiagnosisTest {
         assertTrue(text.contains("start m4 once with --force-new-cluster"), text);
         assertFalse(text.contains("actdctl"), text);
 
-        status.getMembersBuilder(3).setProblem("its store is corrupt").setCorrupt(true);
+        status.getMembersBuilder(3).setCorrupt(true);
+        assertTrue(findings(true).toString().contains("start m1 once with --force-new-cluster"));
+
+        status.getMembersBuilder(3).clearCorrupt().setProblem("its store is corrupt"); // as release 0.4.0 reports it
         assertTrue(findings(true).toString().contains("start m1 once with --force-new-cluster"));
     }
 
