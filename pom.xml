@@ -121,7 +121,7 @@
       -Dpekko.actor.testkit.typed.default-timeout=30s
       -Dpekko.actor.testkit.typed.system-shutdown-default=30s
       -Dpekko.logger-startup-timeout=60s</testkit.timeouts>
-    <!-- The number of JVMs among which the test classes of a module are divided; with test.reuse.jvms=false, each gets its own. -->
+    <!-- Among how many JVMs ./check divides the tests of a module. With test.reuse.jvms=false, each class gets one. -->
     <test.jvms>1</test.jvms>
     <test.reuse.jvms>true</test.reuse.jvms>
     <test.gc.args>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0</test.gc.args>
@@ -709,7 +709,6 @@
             <environmentVariables>
               <ACTD_NO_REBUILD>1</ACTD_NO_REBUILD>
             </environmentVariables>
-            <reuseForks>${test.reuse.jvms}</reuseForks>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <useManifestOnlyJar>false</useManifestOnlyJar>
           </configuration>
@@ -827,9 +826,8 @@
           <systemPropertyVariables>
             <excluded.tags>${excluded.tags}</excluded.tags>
           </systemPropertyVariables>
-          <!-- Many tests wait for elections and timers: classes run in several JVMs beside each other. -->
-          <forkCount>${test.jvms}</forkCount>
-          <reuseForks>${test.reuse.jvms}</reuseForks>
+          <!-- With several forks, Surefire loads the test classes in Maven's own JVM, which may be a JDK 17. -->
+          <forkCount>1</forkCount>
         </configuration>
       </plugin>
       <plugin>
