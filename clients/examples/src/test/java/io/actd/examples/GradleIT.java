@@ -9,8 +9,10 @@ import io.actd.testkit.Ports;
 import io.actd.testkit.Programs;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -22,6 +24,7 @@ class GradleIT {
     private static final List<String> PAGES = List.of("README.md", "docs/reference/java-client.md");
 
     @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void junit5AndEmbeddedExamplesWithoutLevelDb_run(@TempDir Path dir) throws Exception {
         var gradle = Programs.require("gradle");
         var projects = new MavenProjects(dir);

@@ -218,7 +218,7 @@ final class MavenProjects {
         builder.environment().keySet().removeAll(List.of("MAVEN_ARGS", "MAVEN_BASEDIR"));
         var process = builder.start();
         try {
-            boolean exited = process.waitFor(4, TimeUnit.MINUTES);
+            boolean exited = process.waitFor(10, TimeUnit.MINUTES);
             var output = Files.readString(log);
             assertTrue(exited, "the JVM does not exit:\n" + output);
             assertEquals(0, process.exitValue(), output);

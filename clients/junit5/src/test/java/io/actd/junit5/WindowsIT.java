@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -23,6 +24,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 @Tag("rotating")
 class WindowsIT {
     @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void threeMembersOnWindows_surviveFaultsAndLeaveNoDirectory(@TempDir Path dir) throws Exception {
         Programs.require("wine");
         Programs.require("micromamba");
