@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * line, and its Maven creates empty jars.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the imitation of macOS needs Linux")
+@Tag("slow")
 class MacOsScriptsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final String PRELUDE = """

@@ -71,6 +71,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Damages the directories of real members, and compares what is salvaged with a model. */
+@Tag("slow")
 class SalvageTest {
     private static final String STORE = "member/snap/db/";
 
@@ -321,7 +322,6 @@ class SalvageTest {
         assertRefused("would modify", run(part, directory.resolve("other")));
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"auto", "rocksdb"})
     void anyDamageOfAnyFile_isSalvagedOrReported(String engine) throws Exception {

@@ -125,6 +125,7 @@ class AdmissionConformanceTest {
     }
 
     @Test
+    @Tag("slow")
     void everyOperation_isAdmittedAsDeclared() throws Exception {
         start(Fixture.SMALL_BYTES, Map.of());
         var onGateway = Case.representatives(fixture).stream()

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * No ordinary step of an operator loses a cluster (ADR 22). {@code -Dsimulation.seeds=N} runs more seeds, and
  * {@code -Dsimulation.first=N -Dsimulation.seeds=1 -Dsimulation.trace=true} replays one.
  */
+@Tag("slow")
 class OperatorStepsTest {
     private static final int FIRST = Integer.getInteger("simulation.first", 1);
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 2);
