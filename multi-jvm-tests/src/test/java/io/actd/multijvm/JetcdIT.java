@@ -348,7 +348,7 @@ class JetcdIT {
     @Test
     @Tag("slow")
     void keepAlivesStop_leaseExpires() {
-        long lease = get(client.getLeaseClient().grant(2)).getID();
+        long lease = get(client.getLeaseClient().grant(10)).getID();
         get(client.getKVClient()
                 .put(
                         bytes("e"),

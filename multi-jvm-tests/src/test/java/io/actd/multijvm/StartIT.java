@@ -2,6 +2,7 @@ package io.actd.multijvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
@@ -77,7 +78,8 @@ class StartIT {
         Await.until("says why", () -> status(url + "/health").startsWith(unhealthy));
         assertEquals("ok\n200", status(url + "/livez"));
         assertTrue(status(url + "/version").endsWith("404"));
-        assertFalse(Ports.isOpen(first.clientPort()));
+        alone.log().await("the client ports serve only", Await.TIMEOUT); // the status, see WithoutQuorumIT
+        assertNotEquals(0, fetch(first.clientUrl() + "/version").exitCode());
 
         ServerProcess joined = servers.launch(second.in(cluster, "m2"));
         alone.awaitReady();
