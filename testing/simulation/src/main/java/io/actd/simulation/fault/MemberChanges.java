@@ -1,8 +1,6 @@
 package io.actd.simulation.fault;
 
 import com.google.protobuf.Message;
-import io.actd.actors.member.MemberApi;
-import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
@@ -13,14 +11,12 @@ import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.Host.ExitCause;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -110,7 +106,7 @@ public final class MemberChanges {
         retryUntil(
                 id,
                 ClusterInfoResponse::getRemoved,
-                api -> MemberRemoveRequest.newBuilder().setID(id).build(),
+                MemberRemoveRequest.newBuilder().setID(id).build(),
                 description -> decommissionLater(host, then));
     }
 
@@ -125,20 +121,12 @@ public final class MemberChanges {
 
     // ---- adding
 
-    /**
-     * A member derives the new ID from its clock, so any attempt whose response is lost may have chosen another one.
-     */
+    /** A response may be lost, so the operator looks the new ID up in the member list. */
     private void add(Host host, boolean asLearner, Runnable then) {
         var urls = host.config().self().getPeerURLsList();
         var request = MemberAddRequest.newBuilder().addAllPeerURLs(urls).setIsLearner(asLearner);
-        var ids = new ArrayList<Long>();
-        Function<MemberApi, Message> attempt = api -> {
-            long id = MemberIds.added(urls, api.state().current().clock().epochMillis() / 1000);
-            if (!addedIds.contains(id)) ids.add(id);
-            return request.build();
-        };
-        retryUntil(0, description -> findMember(description, ids).isPresent(), attempt, description -> {
-            long id = findMember(description, ids).orElseThrow();
+        retryUntil(0, now -> findAdded(now, host).isPresent(), request.build(), description -> {
+            long id = findAdded(description, host).orElseThrow();
             addedIds.add(id);
             host.recommission(id, description.getMembersList());
             host.start();
@@ -149,7 +137,7 @@ public final class MemberChanges {
     /** If the cluster replaces the learner because its disk was lost, the new learner is promoted instead. */
     private void promote(Host host, long id, Runnable then) {
         var request = MemberPromoteRequest.newBuilder().setID(id).build();
-        retryUntil(id, now -> isVoter(now, id) || currentId(host, id) != id, api -> request, now -> {
+        retryUntil(id, now -> isVoter(now, id) || currentId(host, id) != id, request, now -> {
             if (isVoter(now, id)) then.run();
             else promote(host, currentId(host, id), then);
         });
@@ -161,10 +149,13 @@ public final class MemberChanges {
         return api != null && api.state().membership().contains(api.memberId()) ? api.memberId() : fallback;
     }
 
-    private static Optional<Long> findMember(ClusterInfoResponse description, List<Long> ids) {
+    /** Finds the host's member that has never started. A lagging member may still list earlier ones. */
+    private Optional<Long> findAdded(ClusterInfoResponse description, Host host) {
+        var urls = host.config().self().getPeerURLsList();
         return description.getMembersList().stream()
+                .filter(member -> member.getName().isEmpty() && urls.equals(member.getPeerURLsList()))
                 .map(Member::getID)
-                .filter(ids::contains)
+                .filter(id -> id != host.memberId() && !addedIds.contains(id))
                 .findFirst();
     }
 
@@ -182,10 +173,7 @@ public final class MemberChanges {
      * @param memberId the member that is changed; 0 for a new one
      */
     private void retryUntil(
-            long memberId,
-            Predicate<ClusterInfoResponse> applied,
-            Function<MemberApi, Message> change,
-            Consumer<ClusterInfoResponse> then) {
+            long memberId, Predicate<ClusterInfoResponse> applied, Message change, Consumer<ClusterInfoResponse> then) {
         for (var host : hosts) {
             var description = host.describe(memberId);
             if (description.getReady() && applied.test(description)) {
@@ -198,7 +186,7 @@ public final class MemberChanges {
         var server = target.server();
         // A paused member could serve a MemberAdd after the added member has left again.
         if (api != null && server != null && !server.process().isPaused()) {
-            server.process().submit("api", () -> server.call(change.apply(api)));
+            server.process().submit("api", () -> server.call(change));
         }
         process.after(random.nextLong(RETRY_NANOS), "again", () -> retryUntil(memberId, applied, change, then));
     }
