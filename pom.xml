@@ -760,9 +760,9 @@
                   <module name="NeedBraces">
                     <property name="allowSingleLineStatement" value="true"/>
                   </module>
-                  <!-- NeedBraces takes a branch in the middle of a chain for several lines. -->
+                  <!-- NeedBraces does not allow a single line after "else if". -->
                   <module name="SuppressionXpathSingleFilter">
-                    <property name="query" value="//LITERAL_ELSE/LITERAL_IF[LITERAL_ELSE]"/>
+                    <property name="query" value="//LITERAL_ELSE/LITERAL_IF"/>
                   </module>
                 </module>
                 <!-- A line of a text block cannot be wrapped. -->

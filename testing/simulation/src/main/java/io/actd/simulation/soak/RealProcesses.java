@@ -34,7 +34,8 @@ final class RealProcesses {
     /** The Pekko plugins again, with the newest Pekko and against etcd. */
     private static final String PLUGIN_TESTS = """
             mvn -B -pl clients/pekko-persistence -am verify -Dexcluded.tags=nothing -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
-            -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' -Dfailsafe.failIfNoSpecifiedTests=false""";
+            -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' \
+            -Dfailsafe.failIfNoSpecifiedTests=false""";
 
     private static final String MULTI_JVM_TESTS = """
             mvn -B -Daot.skip=false -pl multi-jvm-tests -am verify -Dexcluded.tags=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
