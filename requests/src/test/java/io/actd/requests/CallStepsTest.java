@@ -229,7 +229,9 @@ class CallStepsTest extends ProcessorFixture {
     void nestedCallFails_onlyTheClientsCallIsObserved() { // spec E0.6
         start();
         var lock = send(LockRequest.newBuilder().setName(bytes("lock")).setLease(4711));
-        assertEquals(new GrpcStatus(GrpcStatus.UNKNOWN, EtcdError.LEASE_NOT_FOUND.text(), 0, "", EtcdError.LEASE_NOT_FOUND), failureOf(lock));
+        assertEquals(
+                new GrpcStatus(GrpcStatus.UNKNOWN, EtcdError.LEASE_NOT_FOUND.text(), 0, "", EtcdError.LEASE_NOT_FOUND),
+                failureOf(lock));
         assertEquals(1, begun.size());
     }
 
