@@ -364,6 +364,11 @@ final class MemberFacade implements MemberApi {
         public @Nullable List<Long> leaseIds() {
             return Objects.requireNonNull(task).leaseIds();
         }
+
+        @Override
+        public Origin origin() {
+            return Objects.requireNonNull(task).origin();
+        }
     }
 
     @Override

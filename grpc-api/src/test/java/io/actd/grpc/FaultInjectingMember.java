@@ -84,7 +84,7 @@ final class FaultInjectingMember implements MemberApi {
     public RaftStatus status() {
         var status = member.status();
         return leaderless
-                ? new RaftStatus(status.role(), 0, status.term(), status.commitIndex(), status.persistedIndex())
+                ? new RaftStatus(status.role(), 0, status.term(), status.commitIndex(), status.persistedIndex(), 0)
                 : status;
     }
 

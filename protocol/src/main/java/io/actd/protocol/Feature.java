@@ -19,7 +19,12 @@ public enum Feature {
      * etcd wrote, are applied as etcd does. This build refuses a store with one of the levels 1 to 12, which no
      * supported release has. The text {@code 0.2.0} is part of the stored cluster version, so it must not change.
      */
-    EXTENSIONS(13, "0.2.0");
+    EXTENSIONS(13, "0.2.0"),
+
+    /**
+     * Followers commit the entries that the leader has announced, so it need not send them the commit index (ADR 27).
+     */
+    FOLLOWER_COMMIT(14, "0.5.0");
 
     private final int level;
     private final String since;

@@ -40,7 +40,10 @@ public sealed interface Effect {
      */
     record Commit(List<Entry> entries) implements Effect {}
 
-    /** The read may run once {@code readIndex} is applied locally. */
+    /**
+     * The read may run once {@code readIndex} is applied locally. That entry need not be committed yet (ADR 27). If the
+     * term ends first, the log may never reach the index, so the caller should repeat the read.
+     */
     record ReadReady(long readId, long readIndex) implements Effect {}
 
     /** The read must be retried: the leader changed, is unknown, or did not respond in time. */

@@ -26,6 +26,9 @@ final class Follower extends Role {
     private final int electionTimeoutTicks;
     private long leader;
 
+    /** [volatile] the highest index that the leader has announced, and up to which the logs are known to match. */
+    private long announcedIndex;
+
     /** Ticks since the last message from the leader or the last granted vote (§5.2). */
     private int elapsedTicks;
 
@@ -198,7 +201,7 @@ final class Follower extends Role {
         if (previous.index() < state.commitIndex()) {
             // A delayed message. Committed entries are identical on all members (§5.4), so acknowledging them is
             // enough.
-            acknowledgeDurable(request.from(), state.commitIndex());
+            if (!received.notice()) acknowledgeDurable(request.from(), state.commitIndex());
             return;
         }
         if (!state.log().matches(previous)) {
@@ -208,12 +211,29 @@ final class Follower extends Role {
         long lastNew = previous.index() + request.entries().size();
         boolean appended = appendNew(request.entries());
         commitTo(Math.min(request.leaderCommit(), lastNew)); // §5.3: never beyond the last new entry
+        announcedIndex = Math.max(announcedIndex, Math.min(received.announcedIndex(), lastNew));
+        commitAnnounced();
         if (appended) {
             state.sendWhenDurable(
                     acceptance(request.from(), lastNew), lastNew); // the leader counts it towards the majority
-        } else {
+        } else if (!received.notice()) {
             acknowledgeDurable(request.from(), lastNew);
         }
+    }
+
+    @Override
+    Role onPersisted() {
+        commitAnnounced();
+        return this;
+    }
+
+    /**
+     * Commits the entries that are durable both here and on the leader (ADR 27). Like the leader, it counts only the
+     * replicas of an entry of the current term (§5.4.2).
+     */
+    private void commitAnnounced() {
+        long index = Math.min(announcedIndex, state.durableIndex());
+        if (index > state.commitIndex() && state.log().termAt(index) == state.currentTerm()) state.commitTo(index);
     }
 
     /**

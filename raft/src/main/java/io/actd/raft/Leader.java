@@ -16,6 +16,7 @@ final class Leader extends Role {
     private static final int MAX_TRANSFER_TIMEOUTS = 4;
 
     final Replication replication;
+    final AnnouncedIndex announced;
     private final ReadIndexQueue reads = new ReadIndexQueue();
 
     /** Index of this term's no-op entry. Once it is committed, so is every earlier entry (§8). */
@@ -56,7 +57,8 @@ final class Leader extends Role {
 
     private Leader(RaftState state) {
         super(state);
-        this.replication = new Replication(state);
+        this.announced = new AnnouncedIndex(state);
+        this.replication = new Replication(state, announced);
         this.lastAppendedIndex = state.log().lastIndex();
         this.broadcastCommitIndex = state.publishableCommitIndex();
         this.noOpIndex = lastAppendedIndex + 1;
@@ -83,6 +85,7 @@ final class Leader extends Role {
     @Override
     Role tick() {
         replication.tick();
+        announced.tick();
         if (isRemoved()) return stepDownAfterRemoval();
         if (++ticksSinceElection >= state.config().electionTicks()
                 && state.config().checkQuorum()
@@ -175,9 +178,11 @@ final class Leader extends Role {
             uncommittedBytes -= state.log().sizeBytes(state.commitIndex() + 1, index);
             state.commitTo(index);
         }
-        if (state.publishableCommitIndex() > broadcastCommitIndex) {
+        long announcedBefore = announced.highest();
+        announced.advance(uncommittedBytes);
+        if (state.publishableCommitIndex() > broadcastCommitIndex || announced.highest() > announcedBefore) {
             broadcastCommitIndex = state.publishableCommitIndex();
-            replication.sendAll(true);
+            replication.sendNotices();
         }
         if (advanced) continueReads();
     }
@@ -285,14 +290,25 @@ final class Leader extends Role {
     }
 
     private void onReadRequest(ReadIndexQueue.Read read) {
-        if (!isRemoved()
-                && hasCommittedInOwnTerm()
-                && ReadIndexQueue.isConfirmedByRequest(state.membership(), state.self(), read.from())) {
-            releaseRead(read, state.commitIndex());
+        announced.onRead(read.from(), replication.matchIndex(read.from()));
+        if (isConfirmedByRequestOf(read.from())) {
+            releaseRead(read, currentReadIndex());
             return;
         }
         reads.add(read);
         continueReads();
+    }
+
+    /** Returns whether a request that this member has sent in this term needs no round of heartbeats (ADR 7). */
+    boolean isConfirmedByRequestOf(long member) {
+        return !isRemoved()
+                && hasCommittedInOwnTerm()
+                && ReadIndexQueue.isConfirmedByRequest(state.membership(), state.self(), member);
+    }
+
+    /** Returns the highest index that any member may have committed in this term. */
+    long currentReadIndex() {
+        return Math.max(state.commitIndex(), announced.highest());
     }
 
     /**
@@ -306,7 +322,7 @@ final class Leader extends Role {
                 reads.finish().forEach(read -> releaseRead(read, readIndex));
             }
             if (!reads.mayStart() || !hasCommittedInOwnTerm()) return;
-            long round = reads.start(state.commitIndex());
+            long round = reads.start(currentReadIndex());
             if (!state.membership().isLoneVoter(state.self())) {
                 replication.heartbeatVoters(round);
                 return;

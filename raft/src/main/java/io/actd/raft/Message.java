@@ -40,9 +40,26 @@ public sealed interface Message {
      * @param previous entry immediately before the new ones
      * @param entries to store, may be empty
      * @param leaderCommit the leader's commit index
+     * @param announcedIndex the leader's log is durable up to here, and the leader and the receiver are a majority for
+     *     these entries (ADR 27); 0 if the receiver must wait for the commit index
+     * @param notice whether the message has no entries and only reports these two indices. The receiver responds only
+     *     if it rejects it
      */
-    record AppendEntries(long from, long to, long term, EntryId previous, List<Entry> entries, long leaderCommit)
-            implements Message {}
+    record AppendEntries(
+            long from,
+            long to,
+            long term,
+            EntryId previous,
+            List<Entry> entries,
+            long leaderCommit,
+            long announcedIndex,
+            boolean notice)
+            implements Message {
+        /** Creates the message of Figure 2, which announces nothing and asks for a response. */
+        public AppendEntries(long from, long to, long term, EntryId previous, List<Entry> entries, long leaderCommit) {
+            this(from, to, term, previous, entries, leaderCommit, 0, false);
+        }
+    }
 
     /**
      * Response to {@link AppendEntries} and {@link InstallSnapshot}.

@@ -78,6 +78,9 @@ final class Progress {
     /** [volatile] the commit index in the last append message sent. */
     private long sentCommitIndex;
 
+    /** [volatile] the announced index in the last append message sent. */
+    private long sentAnnouncedIndex;
+
     /** Ticks since the peer's last response (thesis §6.2). A peer that has never responded counts as long silent. */
     private long silentTicks = Integer.MAX_VALUE;
 
@@ -141,8 +144,9 @@ final class Progress {
         };
     }
 
-    long sentCommitIndex() {
-        return sentCommitIndex;
+    /** Returns whether these indices could let the peer commit more than those that it was last sent. */
+    boolean lacks(long commitIndex, long announcedIndex) {
+        return commitIndex > sentCommitIndex || announcedIndex > Math.max(sentCommitIndex, sentAnnouncedIndex);
     }
 
     /** Returns the last entry sent. */
@@ -151,8 +155,9 @@ final class Progress {
     }
 
     /** Records that an append with these entries, possibly none, was sent. */
-    void onSent(List<Entry> entries, long commitIndex) {
+    void onSent(List<Entry> entries, long commitIndex, long announcedIndex) {
         sentCommitIndex = commitIndex;
+        sentAnnouncedIndex = announcedIndex;
         if (probeHasEntries()) {
             state = new Probe(true, ProbeEntries.FOLLOWED);
         } else if (state instanceof Probe) {

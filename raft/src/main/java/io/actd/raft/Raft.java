@@ -237,6 +237,21 @@ public final class Raft {
         return state.commitIndex();
     }
 
+    /** Returns the index up to which followers may commit before this leader does (ADR 27); 0 in other roles. */
+    public long announcedIndex() {
+        return role instanceof Leader leader ? leader.announced.highest() : 0;
+    }
+
+    /**
+     * Returns the read index for a request that {@code peer} has forwarded in {@code term}. Empty unless that request
+     * confirms the leadership of this member (ADR 7).
+     */
+    public OptionalLong confirmedReadIndex(long peer, long term) {
+        return role instanceof Leader leader && term == state.currentTerm() && leader.isConfirmedByRequestOf(peer)
+                ? OptionalLong.of(leader.currentReadIndex())
+                : OptionalLong.empty();
+    }
+
     /**
      * Returns the highest index that is both committed and durable in the local log; monotonic. The state machine may
      * apply later entries, but it must not make them durable, because a restart needs the last applied entry in the

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Linearizable reads without log entries (thesis §6.4). The leader records its commit index and returns it as the read
- * index once a round of heartbeats has confirmed that it was still the leader after the reads arrived.
+ * Linearizable reads without log entries (thesis §6.4). The leader records the read index, and returns it once a round
+ * of heartbeats has confirmed that it was still the leader after the reads arrived.
  *
  * <p>One round is in flight at a time, and all reads that arrive meanwhile share the next. Their number is bounded by
  * the callers' admission limits. In a group of three, a follower's read needs no round, because the request itself is
@@ -32,11 +32,11 @@ final class ReadIndexQueue {
     }
 
     /** Starts a round for all waiting reads. Returns its number, which is unique in the term of this leader. */
-    long start(long commitIndex) {
+    long start(long index) {
         inFlight = waiting;
         waiting = new ArrayList<>();
         confirmed.clear();
-        readIndex = commitIndex;
+        readIndex = index;
         return ++round;
     }
 

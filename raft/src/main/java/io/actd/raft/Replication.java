@@ -23,11 +23,13 @@ final class Replication {
     private static final int MAX_LEARNER_SNAPSHOTS = 4;
 
     private final RaftState state;
+    private final AnnouncedIndex announced;
     private final Map<Long, Progress> peers = new TreeMap<>(Long::compareUnsigned);
     private List<Long> successors = List.of();
 
-    Replication(RaftState state) {
+    Replication(RaftState state, AnnouncedIndex announced) {
         this.state = state;
+        this.announced = announced;
         trackNewPeers();
     }
 
@@ -77,10 +79,23 @@ final class Replication {
     /**
      * Sends each peer as many entries as its progress allows.
      *
-     * @param evenIfEmpty also send an append without entries, to announce the commit index
+     * @param evenIfEmpty also send an append without entries
      */
     void sendAll(boolean evenIfEmpty) {
         peers.forEach((peer, progress) -> send(peer, progress, evenIfEmpty));
+    }
+
+    /** Sends the commit index and the announced index to the peers that lack them. */
+    void sendNotices() {
+        peers.forEach(this::sendEntriesOrNotice);
+    }
+
+    private void sendEntriesOrNotice(long peer, Progress progress) {
+        boolean lacksIndex = progress.lacks(state.publishableCommitIndex(), announced.forPeer(peer));
+        boolean hasAllEntries = progress.state() instanceof Progress.Replicate
+                && progress.nextIndex() > state.log().lastIndex();
+        if (lacksIndex && hasAllEntries) send(peer, progress, state.log().last(), List.of(), true);
+        else send(peer, progress, lacksIndex);
     }
 
     private void send(long peer, Progress progress, boolean evenIfEmpty) {
@@ -108,9 +123,15 @@ final class Replication {
     }
 
     private void send(long peer, Progress progress, EntryId previous, List<Entry> entries) {
+        send(peer, progress, previous, entries, false);
+    }
+
+    private void send(long peer, Progress progress, EntryId previous, List<Entry> entries, boolean notice) {
+        long commitIndex = state.publishableCommitIndex();
+        long announcedIndex = announced.forPeer(peer);
         state.send(new AppendEntries(
-                state.self(), peer, state.currentTerm(), previous, entries, state.publishableCommitIndex()));
-        progress.onSent(entries, state.publishableCommitIndex());
+                state.self(), peer, state.currentTerm(), previous, entries, commitIndex, announcedIndex, notice));
+        progress.onSent(entries, commitIndex, announcedIndex);
     }
 
     /**
@@ -216,7 +237,7 @@ final class Replication {
                 state.log().lastIndex());
         progress.onAccepted(response.matchIndex(), state.log().firstIndex());
         // A peer whose window was full may have missed the latest commit index.
-        send(response.from(), progress, progress.sentCommitIndex() < state.publishableCommitIndex());
+        sendEntriesOrNotice(response.from(), progress);
     }
 
     /** Handles a heartbeat response and follows up on unacknowledged messages, which may have been lost. */

@@ -50,6 +50,7 @@ final class RaftSimulation implements TestNode.Environment {
     private final boolean frequentChanges;
 
     private final boolean losesStores;
+    private boolean delaysAcknowledgements;
     private boolean healed;
     private boolean becameLeader;
     private long nextCommand;
@@ -133,7 +134,8 @@ final class RaftSimulation implements TestNode.Environment {
         boolean lost = !healed && random.nextInt(100) < lossPercent;
         boolean duplicated = !healed && random.nextInt(100) < lossPercent;
         Message message = duplicated ? network.get(position) : network.remove(position);
-        if (delayedLinks.contains(Link.of(message))) {
+        if (delayedLinks.contains(Link.of(message))
+                || (delaysAcknowledgements && message instanceof Message.AppendEntriesResponse)) {
             late.add(message);
             return;
         }
@@ -205,7 +207,7 @@ final class RaftSimulation implements TestNode.Environment {
         else nodes.keySet().stream().filter(id -> random.nextBoolean()).forEach(isolated::add);
     }
 
-    /** Makes a link, a disk or a store slow, or fast again. */
+    /** Makes a link, the acknowledgements, a disk or a store slow, or fast again. */
     private void changeDelays() {
         switch (random.nextInt(12)) {
             case 0 -> delayedLinks.add(new Link(any().id(), any().id()));
@@ -218,6 +220,7 @@ final class RaftSimulation implements TestNode.Environment {
             case 6 -> slowDisks.clear();
             case 7, 8 -> slowStores.add(any().id());
             case 9 -> slowStores.clear();
+            case 10 -> delaysAcknowledgements = true;
             default -> {}
         }
     }
@@ -225,6 +228,7 @@ final class RaftSimulation implements TestNode.Environment {
     /** Delivers the delayed messages next. */
     private void releaseDelayed() {
         delayedLinks.clear();
+        delaysAcknowledgements = false;
         network.addAll(0, late);
         late.clear();
     }

@@ -339,7 +339,7 @@ class ReplicationTest {
         assertEquals(
                 List.of(2, 1),
                 node.sent(AppendEntries.class).stream()
-                        .filter(m -> m.to() == 3)
+                        .filter(m -> m.to() == 3 && !m.notice())
                         .map(m -> m.entries().size())
                         .toList());
     }
@@ -348,7 +348,7 @@ class ReplicationTest {
     void windowFull_waitsForAcknowledgement() {
         var node = SingleNodeFixture.leader(window(2, 1 << 20, 1 << 20));
         node.propose("a").propose("b").propose("c");
-        assertEquals(2, node.sent(AppendEntries.class).size());
+        assertEquals(List.of(2L, 3L), indices(node, 2));
         node.clearRecorded();
         node.receive(node.ack(2, 2));
         assertEquals(List.of(4L), indices(node, 2));
@@ -374,6 +374,7 @@ class ReplicationTest {
         assertEquals(
                 List.of(2, 2, 1),
                 node.sent(AppendEntries.class).stream()
+                        .filter(m -> !m.notice())
                         .map(m -> m.entries().size())
                         .toList());
     }

@@ -45,6 +45,8 @@ final class SafetyChecker {
     private final Map<Ballot, Long> votes = new HashMap<>();
     private final Map<Long, Log> logs = new TreeMap<>();
     private final Map<Long, Long> readFloor = new HashMap<>();
+    private final Map<Long, TestDisk> disks = new HashMap<>();
+    private final Map<Long, Membership> membershipOfLeader = new HashMap<>(); // by term
     private long highestCommit;
 
     private static void require(boolean condition, String property, Object... values) {
@@ -62,6 +64,7 @@ final class SafetyChecker {
     /** The member was started, for the first time or after a crash. */
     void started(TestNode node) {
         Log log = log(node.id());
+        disks.put(node.id(), node.disk());
         log.start = node.disk().snapshot().id();
         log.entries.clear();
         log.entries.addAll(node.disk().entries());
@@ -199,6 +202,21 @@ final class SafetyChecker {
         });
     }
 
+    /** ADR 27: a follower that is the first to commit an entry does so only if its leader could have. */
+    private void checkFollowerCommit(Log log, long commit) {
+        EntryId entry = log.at(commit);
+        require(entry.term() == log.currentTerm, "only the current term is counted", entry);
+        require(
+                membershipOfLeader.get(entry.term()).hasQuorum(voter -> disks.get(voter).entries().stream()
+                        .anyMatch(held -> held.id().equals(entry))),
+                "committed is durable on a majority",
+                entry);
+        for (long index = highestCommit + 1; index <= commit; index++) {
+            Entry.Type type = everAppended.get(log.at(index)).entry().type();
+            require(type != Entry.Type.CONF_CHANGE, "a leader commits conf changes", index);
+        }
+    }
+
     /** Called after each event of a member. */
     void afterEvent(TestNode node, Event event, boolean becameLeader) {
         Log log = log(node.id());
@@ -215,6 +233,11 @@ final class SafetyChecker {
         require(commit >= log.commitIndex, "commit monotonic", node.id());
         if (commit > log.commitIndex && !becameLeader && node.raft().role() == Effect.RoleName.LEADER) {
             checkCannotBeOverwritten(log.at(commit));
+        }
+        if (node.raft().role() == Effect.RoleName.LEADER) {
+            membershipOfLeader.put(term, node.raft().membership());
+        } else if (commit > Math.max(highestCommit, log.commitIndex)) {
+            checkFollowerCommit(log, commit);
         }
         log.commitIndex = commit;
         long position = node.raft().persistedIndex() - node.disk().snapshot().index();

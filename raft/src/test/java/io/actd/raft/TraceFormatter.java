@@ -19,7 +19,9 @@ final class TraceFormatter {
             case Message.RequestVoteResponse m ->
                 (m.preVote() ? "pre-vote " : "vote ") + (m.granted() ? "granted" : "denied");
             case Message.AppendEntries m ->
-                "AppendEntries after " + id(m.previous()) + entries(m.entries()) + " commit " + m.leaderCommit();
+                (m.notice() ? "notice after " : "AppendEntries after ") + id(m.previous()) + entries(m.entries())
+                        + " commit " + m.leaderCommit()
+                        + (m.announcedIndex() > m.leaderCommit() ? " announced " + m.announcedIndex() : "");
             case Message.AppendEntriesResponse m ->
                 m.rejected() ? "no entry at " + m.matchIndex() + ", hint " + id(m.hint()) : "holds " + m.matchIndex();
             case Message.Heartbeat m -> "Heartbeat commit " + m.commitIndex() + round(m.readRound());

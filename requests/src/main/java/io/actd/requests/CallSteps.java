@@ -191,7 +191,19 @@ final class CallSteps {
         }
         boolean proposes = call.isWrite() && !call.isNested() && call.term == 0 && consistency != Consistency.LEADER;
         if (proposes && call.processor().failover.mayGetStuck()) catchUp(Consistency.REPLICATED);
+        else if (call.operation().isCurrentOnLeader()) awaitAnnounced();
         else awaitFeature(VERSION_POLLS);
+    }
+
+    /**
+     * Waits for the entries that a follower may have committed before this leader. The call needs no quorum, so it also
+     * goes on if that fails.
+     */
+    private void awaitAnnounced() {
+        var status = call.member().status();
+        Runnable next = () -> run(this::authorizeNow);
+        if (status.announcedIndex() <= status.commitIndex()) next.run();
+        else ReadIndexWait.start(call, Consistency.LINEARIZABLE, next, failure -> next.run());
     }
 
     /**

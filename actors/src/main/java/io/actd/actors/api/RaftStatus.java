@@ -10,10 +10,12 @@ import io.actd.raft.Effect.RoleName;
  * @param term current term
  * @param commitIndex highest index known to be committed
  * @param persistedIndex highest index that is both committed and durable in this member's WAL (ADR 24)
+ * @param announcedIndex highest index that a follower may have committed before this leader (ADR 27); 0 in other roles
  */
-public record RaftStatus(RoleName role, long leader, long term, long commitIndex, long persistedIndex) {
+public record RaftStatus(
+        RoleName role, long leader, long term, long commitIndex, long persistedIndex, long announcedIndex) {
     /** The status until the WAL is recovered. No entry is applied until then, so nothing needs to wait for the WAL. */
-    public static final RaftStatus STARTING = new RaftStatus(RoleName.FOLLOWER, 0, 0, 0, Long.MAX_VALUE);
+    public static final RaftStatus STARTING = new RaftStatus(RoleName.FOLLOWER, 0, 0, 0, Long.MAX_VALUE, 0);
 
     /** Returns whether this member believes that it is the leader; a later term may already exist. */
     public boolean isLeader() {

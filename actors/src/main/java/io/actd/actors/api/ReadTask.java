@@ -6,6 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A read that waits until its index is applied. Exactly one of the two methods is called, once; neither may throw. */
 public interface ReadTask {
+    /** The member that has forwarded a request to the leader, and its term at that time. */
+    record Origin(long peer, long term) {
+        /** The origin of a request from a client of this member. */
+        public static final Origin LOCAL = new Origin(0, 0);
+    }
+
     /** Performs the read against a sufficiently fresh state. Runs on a dispatcher thread and must not block. */
     void run();
 
@@ -18,5 +24,10 @@ public interface ReadTask {
      */
     default @Nullable List<Long> leaseIds() {
         return null;
+    }
+
+    /** Returns where the request behind this read comes from. It may save the leader a round of heartbeats (ADR 7). */
+    default Origin origin() {
+        return Origin.LOCAL;
     }
 }

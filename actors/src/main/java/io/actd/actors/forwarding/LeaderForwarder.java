@@ -3,6 +3,7 @@ package io.actd.actors.forwarding;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.actd.actors.api.ReadTask.Origin;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.lease.Lessor;
@@ -71,8 +72,8 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
             return request instanceof MemberPromoteRequest || request instanceof MoveLeaderRequest;
         }
 
-        private LeaderRequest toLeaderRequest(long id) {
-            var out = LeaderRequest.newBuilder().setId(id);
+        private LeaderRequest toLeaderRequest(long id, long term) {
+            var out = LeaderRequest.newBuilder().setId(id).setTerm(term);
             switch (request) {
                 case LeaseKeepAliveRequest keepAlive -> out.setLeaseKeepAlive(keepAlive);
                 case LeaseTimeToLiveRequest timeToLive -> out.setLeaseTimeToLive(timeToLive);
@@ -248,15 +249,16 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
     private void send(long id, PendingRequest call) {
         long leader = member.status().leader();
         if (leader == 0) return;
+        var request = call.forward.toLeaderRequest(id, member.status().term());
         if (leader == member.memberId()) {
             pending.remove(id);
-            serveLocally(call.forward.toLeaderRequest(id), outcome -> onLocalOutcome(call, outcome));
+            serveLocally(request, Origin.LOCAL, outcome -> onLocalOutcome(call, outcome));
             return;
         }
         call.sentTo = leader;
         call.sentNanos = clock.nanoTime();
 
-        batchFor(leader).addRequests(call.forward.toLeaderRequest(id));
+        batchFor(leader).addRequests(request);
     }
 
     /** Completes or retries a request that this member has served. Called on any thread. */
@@ -353,7 +355,7 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
 
     private void onPeerRequest(long peer, LeaderRequest request) {
         ResponseCallback respond = outcome -> self.tell(new Respond(peer, request.getId(), outcome));
-        if (member.status().isLeader()) serveLocally(request, respond);
+        if (member.status().isLeader()) serveLocally(request, new Origin(peer, request.getTerm()), respond);
         else respond.complete(Outcome.failure(EtcdError.NOT_LEADER));
     }
 
@@ -368,13 +370,13 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         batchFor(peer).addResponses(response);
     }
 
-    private void serveLocally(LeaderRequest request, ResponseCallback callback) {
+    private void serveLocally(LeaderRequest request, Origin origin, ResponseCallback callback) {
         var lessor = dependencies.lessor();
         switch (request.getRequestCase()) {
             case LEASE_KEEP_ALIVE ->
-                lessor.tell(new Lessor.KeepAlive(request.getLeaseKeepAlive().getID(), callback));
+                lessor.tell(new Lessor.KeepAlive(request.getLeaseKeepAlive().getID(), origin, callback));
             case LEASE_TIME_TO_LIVE ->
-                lessor.tell(new Lessor.TimeToLive(request.getLeaseTimeToLive().getID(), callback));
+                lessor.tell(new Lessor.TimeToLive(request.getLeaseTimeToLive().getID(), origin, callback));
             case MOVE_LEADER ->
                 member.transferLeadership(request.getMoveLeader().getTargetID(), TransferReason.REQUESTED, callback);
             case MEMBER_PROMOTE ->

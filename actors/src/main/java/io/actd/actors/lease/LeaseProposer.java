@@ -3,6 +3,7 @@ package io.actd.actors.lease;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ReadTask.Origin;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -25,15 +26,21 @@ record LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> le
      * from null on success or from the error.
      */
     void whenApplied(Function<@Nullable EtcdError, Lessor.Command> message) {
-        whenApplied(null, message);
+        whenApplied(null, Origin.LOCAL, message);
     }
 
     /** Like {@link #whenApplied(Function)}, but waits only for the entries that {@link ReadTask#leaseIds} describes. */
-    void whenApplied(@Nullable List<Long> leaseIds, Function<@Nullable EtcdError, Lessor.Command> message) {
+    void whenApplied(
+            @Nullable List<Long> leaseIds, Origin origin, Function<@Nullable EtcdError, Lessor.Command> message) {
         reads.linearizableRead(new ReadTask() {
             @Override
             public @Nullable List<Long> leaseIds() {
                 return leaseIds;
+            }
+
+            @Override
+            public Origin origin() {
+                return origin;
             }
 
             @Override

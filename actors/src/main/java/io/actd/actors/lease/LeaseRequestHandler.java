@@ -73,7 +73,10 @@ record LeaseRequestHandler(
             // Any write can grant or revoke an implicit lease.
             var leaseIds = lease == null || lease.isImplicit() ? null : List.of(lease.id);
             var confirmed = keepAlive.asConfirmed();
-            proposer.whenApplied(leaseIds, error -> new Lessor.KeepAliveChecked(live, confirmed, error));
+            proposer.whenApplied(
+                    leaseIds,
+                    keepAlive.request().origin(),
+                    error -> new Lessor.KeepAliveChecked(live, confirmed, error));
             if (live != null) live.renewals.add(confirmed);
         } else if (lease == null) {
             keepAlive.respond(member, 0);
@@ -107,7 +110,7 @@ record LeaseRequestHandler(
         }
         var lease = findApplied(leases, request.leaseId());
         if (!confirmed && (lease == null || mayBeStale())) {
-            proposer.whenApplied(error -> new Lessor.TimeToLiveChecked(request, error));
+            proposer.whenApplied(null, request.origin(), error -> new Lessor.TimeToLiveChecked(request, error));
         } else if (lease == null) {
             respond(request, -1, 0);
         } else {

@@ -4,6 +4,7 @@ import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ReadTask.Origin;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
@@ -69,10 +70,10 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     /** Renews a lease. The response is a {@code LeaseKeepAliveResponse} (spec L-10 to L-14). */
-    public record KeepAlive(long leaseId, ResponseCallback reply) implements Request {}
+    public record KeepAlive(long leaseId, Origin origin, ResponseCallback reply) implements Request {}
 
     /** Reads a lease's TTL. The response is a {@code LeaseTimeToLiveResponse} (spec L-16). */
-    public record TimeToLive(long leaseId, ResponseCallback reply) implements Request {}
+    public record TimeToLive(long leaseId, Origin origin, ResponseCallback reply) implements Request {}
 
     /** Lists all leases, on any member. The response is a {@code LeaseLeasesResponse} (spec L-17). */
     public record ListLeases(ResponseCallback reply) implements Command {}

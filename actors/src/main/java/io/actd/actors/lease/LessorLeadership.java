@@ -2,6 +2,7 @@ package io.actd.actors.lease;
 
 import com.google.common.collect.MapMaker;
 import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ReadTask.Origin;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
 import io.actd.statemachine.lease.LeaseChange;
@@ -123,7 +124,7 @@ final class LessorLeadership {
         var started = new Object();
         attempt = started;
         Function<@Nullable EtcdError, Lessor.Command> checked = error -> new Lessor.LeadershipChecked(started, error);
-        if (leases != null) proposer.whenApplied(List.of(), checked);
+        if (leases != null) proposer.whenApplied(List.of(), Origin.LOCAL, checked);
         else if (term == restartedInTerm) proposer.whenProposalsApplied(term, checked);
         else proposer.whenApplied(checked);
     }

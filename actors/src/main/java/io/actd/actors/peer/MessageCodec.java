@@ -106,7 +106,9 @@ public final class MessageCodec {
     private static PeerProto.AppendEntries.Builder encode(Message.AppendEntries append) {
         var out = PeerProto.AppendEntries.newBuilder()
                 .setPrevious(encode(append.previous()))
-                .setLeaderCommit(append.leaderCommit());
+                .setLeaderCommit(append.leaderCommit())
+                .setAnnouncedIndex(append.announcedIndex())
+                .setNotice(append.notice());
         long index = append.previous().index();
         for (var entry : append.entries()) {
             Invariant.check(entry.index() == ++index, "append-follows-previous", entry.index(), index);
@@ -216,7 +218,14 @@ public final class MessageCodec {
             entries.add(new Entry(entry.getTerm(), index, type(entry.getConfChange()), payload(entry.getPayload())));
         }
         return new Message.AppendEntries(
-                from, to, term, decode(in.getPrevious()), List.copyOf(entries), in.getLeaderCommit());
+                from,
+                to,
+                term,
+                decode(in.getPrevious()),
+                List.copyOf(entries),
+                in.getLeaderCommit(),
+                in.getAnnouncedIndex(),
+                in.getNotice());
     }
 
     private static Message.ForwardedProposal decode(PeerProto.Proposal in, long from, long to, long term) {

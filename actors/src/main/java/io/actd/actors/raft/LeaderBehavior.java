@@ -6,6 +6,7 @@ import io.actd.actors.applier.Applier;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.snapshot.SnapshotSender;
 import io.actd.actors.snapshot.SnapshotSenders;
+import io.actd.protocol.Feature;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
@@ -23,7 +24,7 @@ final class LeaderBehavior extends RoleBehavior {
     private final HeldProposals held;
     private final SnapshotSenders<RaftNode.Command> senders;
     private final HeartbeatMonitor heartbeats;
-    private final CommitNotifier notifier;
+    private final MessageCoalescer coalescer;
 
     LeaderBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context, driver);
@@ -36,7 +37,8 @@ final class LeaderBehavior extends RoleBehavior {
                 new SnapshotSenders<>(context, dependencies.snapshots(), driver.transferIds, RaftNode.FromSender::new);
         this.heartbeats =
                 new HeartbeatMonitor(dependencies.metrics(), clock, config.heartbeat(), config.electionTimeout());
-        this.notifier = new CommitNotifier(clock, super::send, () -> self.tell(new RaftNode.CommitNotificationDue()));
+        this.coalescer = new MessageCoalescer(
+                clock, driver.raft()::membership, this::sendNow, () -> self.tell(new RaftNode.DelayedMessagesDue()));
         dependencies.applier().lessor().tell(new Lessor.Promoted(driver.status().term()));
     }
 
@@ -47,12 +49,14 @@ final class LeaderBehavior extends RoleBehavior {
             case RaftNode.Receive(Message.ForwardedProposal proposal) -> onForwarded(proposal, false);
             case RaftNode.ProposalResent(var proposal) -> onForwarded(proposal, true);
             case RaftNode.Receive(Message.HeartbeatResponse response) -> onHeartbeatResponse(response);
+            case RaftNode.Receive(Message.AppendEntriesResponse response) -> onAppendResponse(response);
+            case RaftNode.Read read -> onRead(read);
             case RaftNode.FromApplier(Applier.AppliedTo applied) -> onApplied(applied);
             case RaftNode.SnapshotAcknowledged(long peer, var ack) -> senders.onAck(peer, ack);
             case RaftNode.FromSender(var finished) -> onSnapshotSent(finished);
             case RaftNode.SuccessorsRanked(var voters) -> driver.feed(new Event.SuccessorsRanked(voters));
             case RaftNode.FromWalReader read -> driver.feed(read.read());
-            case RaftNode.CommitNotificationDue due -> notifier.sendDue();
+            case RaftNode.DelayedMessagesDue due -> coalescer.sendDue();
             case RaftNode.Tick tick -> onTick();
             case RaftNode.Shared shared -> driver.on(shared);
             case RaftNode.ProposalUnsent ofEarlierTerm -> {}
@@ -69,18 +73,38 @@ final class LeaderBehavior extends RoleBehavior {
 
     private void append(Message.ForwardedProposal proposal) {
         driver.feed(new Event.Receive(proposal));
-        notifier.onProposalForwarded(proposal.from(), driver.raft().lastEntry().index());
+        coalescer.onAwaited(proposal.from(), driver.raft().lastEntry().index());
     }
 
     private void onHeartbeatResponse(Message.HeartbeatResponse response) {
         heartbeats.onResponse(response);
         dependencies.connections().recordHeartbeatResponse(response.from());
+        if (response.term() == driver.status().term()) {
+            coalescer.onHeartbeatResponse(response.from(), response.readRound());
+        }
         driver.feed(new Event.Receive(response));
+    }
+
+    private void onAppendResponse(Message.AppendEntriesResponse response) {
+        boolean accepted =
+                !response.rejected() && response.term() == driver.status().term();
+        if (accepted && dependencies.state().members().allows(Feature.FOLLOWER_COMMIT)) {
+            coalescer.onAcknowledged(response.from(), response.matchIndex());
+        }
+        driver.feed(new Event.Receive(response));
+    }
+
+    /** Adds a read to the next batch, unless the follower that has forwarded it confirms the leadership (ADR 7). */
+    private void onRead(RaftNode.Read read) {
+        var origin = read.task().origin();
+        var index = driver.raft().confirmedReadIndex(origin.peer(), origin.term());
+        if (index.isEmpty()) driver.requests.reads.add(read);
+        else execute(new Effect.ReadReady(driver.requests.reads.addAlone(read), index.getAsLong()));
     }
 
     private void onApplied(Applier.AppliedTo applied) {
         senders.onApplied(applied.index());
-        if (applied.membership() != null) notifier.flush(); // while a removed member is still reachable
+        if (applied.membership() != null) coalescer.flush(); // while a removed member is still reachable
         driver.onApplied(applied);
     }
 
@@ -101,8 +125,11 @@ final class LeaderBehavior extends RoleBehavior {
     @Override
     void execute(Effect effect) {
         if (effect instanceof Effect.Persist persist) onAppended(persist.entries());
+        if (effect instanceof Effect.ReadReady ready) {
+            var unaffected = driver.requests.reads.takeMatching(ready.readId(), this::readsUnchangedLeases);
+            dependencies.applier().readExecutor().runAll(unaffected);
+        }
         if (effect instanceof Effect.SendSnapshot send) senders.start(send.peer());
-        else if (effect instanceof Effect.ReadReady ready) runReads(ready, this::readsUnchangedLeases);
         else super.execute(effect);
     }
 
@@ -125,8 +152,12 @@ final class LeaderBehavior extends RoleBehavior {
 
     @Override
     void send(Message message) {
+        coalescer.send(message);
+    }
+
+    private void sendNow(Message message) {
         if (message instanceof Message.Heartbeat heartbeat) heartbeats.onSent(heartbeat);
-        notifier.send(message);
+        super.send(message);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.actd.actors.snapshot.SnapshotSenders;
 import io.actd.actors.wal.WalWriter;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
+import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
@@ -159,6 +160,8 @@ final class RaftDriver {
         notifyIfPersisted();
         if (status().role() != before.role() || status().term() != before.term()) changeRole(before);
         for (var effect : results) role.execute(effect);
+        Effect.ReadReady ready;
+        while ((ready = requests.reads.pollCommitted(status.commitIndex())) != null) role.runReads(ready);
         wal.writeNext();
     }
 
@@ -169,11 +172,17 @@ final class RaftDriver {
         if (!newRole
                 && !newLeader
                 && core.commitIndex() == status.commitIndex()
-                && core.persistedIndex() == status.persistedIndex()) {
+                && core.persistedIndex() == status.persistedIndex()
+                && core.announcedIndex() == status.announcedIndex()) {
             return;
         }
         status = new RaftStatus(
-                core.role(), core.leader(), core.currentTerm(), core.commitIndex(), core.persistedIndex());
+                core.role(),
+                core.leader(),
+                core.currentTerm(),
+                core.commitIndex(),
+                core.persistedIndex(),
+                core.announcedIndex());
         if (newRole) logRole();
         dependencies.onStatus().accept(status);
         if (newLeader && status.hasLeader()) requests.onLeaderElected();
@@ -190,6 +199,7 @@ final class RaftDriver {
         // A follower can become a candidate only in a later term, so this is the start or the end of a pre-vote.
         if (role instanceof FollowerBehavior && status().term() == before.term()) return;
         role.onExit();
+        requests.reads.retryUncommitted();
         role = switch (status().role()) {
             case FOLLOWER, PRE_CANDIDATE -> new FollowerBehavior(context, this);
             case CANDIDATE -> new CandidateBehavior(context, this);

@@ -100,8 +100,8 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     /** Submits the requests that preceded this message in the mailbox to the Raft core as one batch. */
     record SubmitBatch() implements Shared {}
 
-    /** Appends that the {@link CommitNotifier} delayed may be due. */
-    record CommitNotificationDue() implements ForLeader {}
+    /** Messages that the {@link MessageCoalescer} delayed may be due. */
+    record DelayedMessagesDue() implements ForLeader {}
 
     /** Passes a message to the applier, which is a child of this actor. */
     public record ToApplier(Applier.Command command) implements Shared {}

@@ -3,13 +3,21 @@ package io.actd.actors.raft;
 import com.google.common.collect.Lists;
 import io.actd.actors.api.ReadTask;
 import io.actd.protocol.EtcdError;
+import io.actd.raft.Effect;
 import io.actd.raft.Event;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** Reads that wait for their read index. The Raft core knows each batch of reads by a single id. */
+/**
+ * Reads that wait for their read index, or for that index to be committed. The Raft core knows each batch of reads by a
+ * single id.
+ */
 final class ReadQueue {
     /** Reads that were submitted together. */
     private static final class Batch {
@@ -26,6 +34,9 @@ final class ReadQueue {
     private List<RaftNode.Read> batched = new ArrayList<>();
     private long lastReadId;
 
+    /** The pending batches whose read index is not committed yet, in the order in which they got it. */
+    private final Queue<Effect.ReadReady> uncommitted = new ArrayDeque<>();
+
     /** Adds a read to the next batch. */
     void add(RaftNode.Read read) {
         batched.add(read);
@@ -40,6 +51,37 @@ final class ReadQueue {
         pending.put(++lastReadId, new Batch(batched));
         batched = new ArrayList<>(batched.size());
         return new Event.ReadIndex(lastReadId);
+    }
+
+    /** Makes a batch of one read, and returns its ID. */
+    long addAlone(RaftNode.Read read) {
+        pending.put(++lastReadId, new Batch(Lists.newArrayList(read)));
+        return lastReadId;
+    }
+
+    /** Removes the matching reads from a batch, and returns their tasks. */
+    List<ReadTask> takeMatching(long readId, Predicate<ReadTask> matches) {
+        var taken = new ArrayList<ReadTask>();
+        pending.computeIfPresent(readId, (id, batch) -> {
+            batch.reads.removeIf(read -> matches.test(read.task()) && taken.add(read.task()));
+            return batch.reads.isEmpty() ? null : batch;
+        });
+        return taken;
+    }
+
+    /** Keeps a batch until {@link #pollCommitted} returns it. */
+    void awaitCommit(Effect.ReadReady ready) {
+        if (pending.containsKey(ready.readId())) uncommitted.add(ready);
+    }
+
+    /** Returns the next batch whose read index has been committed; null if there is none. */
+    Effect.@Nullable ReadReady pollCommitted(long commitIndex) {
+        return !uncommitted.isEmpty() && uncommitted.element().readIndex() <= commitIndex ? uncommitted.remove() : null;
+    }
+
+    /** Retries the batches that wait for a commit, because the log of the next leader may end before their index. */
+    void retryUncommitted() {
+        while (!uncommitted.isEmpty()) onDropped(uncommitted.remove().readId());
     }
 
     /** Removes a batch whose read index is known and returns its tasks; empty if they have expired meanwhile. */
@@ -70,6 +112,7 @@ final class ReadQueue {
         int expired = 0;
         for (var batch : pending.values()) expired += expire(batch.reads, cutoffNanos, error);
         pending.values().removeIf(batch -> batch.reads.isEmpty());
+        uncommitted.removeIf(ready -> !pending.containsKey(ready.readId()));
         return expired + expire(batched, cutoffNanos, error);
     }
 

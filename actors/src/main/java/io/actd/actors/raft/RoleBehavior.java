@@ -1,15 +1,12 @@
 package io.actd.actors.raft;
 
-import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.wal.WalReader;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Message;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -53,7 +50,7 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
             case Effect.Persist persist -> driver.wal.add(persist);
             case Effect.Send send -> send(send.message());
             case Effect.Commit commit -> apply(commit.entries());
-            case Effect.ReadReady ready -> runReads(ready, task -> false);
+            case Effect.ReadReady ready -> runReads(ready);
             case Effect.ReadDropped dropped -> driver.requests.reads.onDropped(dropped.readId());
             case Effect.ProposalDropped dropped ->
                 driver.requests.onProposalDropped(dropped, driver.status().term());
@@ -70,22 +67,18 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
         driver.applier.tell(new Applier.Apply(entries));
     }
 
-    /** Runs the reads once their index is applied, and at once those that no unapplied entry affects. */
-    final void runReads(Effect.ReadReady ready, Predicate<ReadTask> isUnaffected) {
-        var tasks = driver.requests.reads.takeReady(ready.readId());
-        if (tasks.isEmpty()) return;
-        if (dependencies.state().appliedIndex() >= ready.readIndex()) {
-            dependencies.applier().readExecutor().runAll(tasks);
+    /** Runs the reads once their index is committed and applied. */
+    final void runReads(Effect.ReadReady ready) {
+        if (ready.readIndex() > driver.status().commitIndex()) {
+            driver.requests.reads.awaitCommit(ready);
             return;
         }
-        var runnable = new ArrayList<ReadTask>();
-        var waiting = new ArrayList<ReadTask>();
-        for (var task : tasks) {
-            if (isUnaffected.test(task)) runnable.add(task);
-            else waiting.add(task);
+        var tasks = driver.requests.reads.takeReady(ready.readId());
+        if (dependencies.state().appliedIndex() >= ready.readIndex()) {
+            dependencies.applier().readExecutor().runAll(tasks);
+        } else if (!tasks.isEmpty()) {
+            driver.applier.tell(new Applier.ReadAt(ready.readIndex(), tasks));
         }
-        dependencies.applier().readExecutor().runAll(runnable);
-        driver.applier.tell(new Applier.ReadAt(ready.readIndex(), waiting));
     }
 
     /** Sends a message whose preconditions are durable. */

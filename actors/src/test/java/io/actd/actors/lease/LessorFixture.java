@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.ReadTask.Origin;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.member.ManualClock;
 import io.actd.protocol.EtcdError;
@@ -139,7 +140,7 @@ final class LessorFixture implements AutoCloseable {
     }
 
     CompletableFuture<Outcome> keepAliveLater(long leaseId) {
-        return ask(callback -> new Lessor.KeepAlive(leaseId, callback));
+        return ask(callback -> new Lessor.KeepAlive(leaseId, Origin.LOCAL, callback));
     }
 
     LeaseKeepAliveResponse keepAlive(long leaseId) {
@@ -149,7 +150,9 @@ final class LessorFixture implements AutoCloseable {
     LeaseTimeToLiveResponse timeToLive(long leaseId) {
         return new LeaseListings(member)
                 .withKeys(
-                        ok(LeaseTimeToLiveResponse.class, ask(callback -> new Lessor.TimeToLive(leaseId, callback))),
+                        ok(
+                                LeaseTimeToLiveResponse.class,
+                                ask(callback -> new Lessor.TimeToLive(leaseId, Origin.LOCAL, callback))),
                         key -> {});
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.actors.api.ReadTask.Origin;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -31,7 +32,8 @@ class LessorLeadershipTest {
         fixture.advanceSeconds(60);
         assertTrue(fixture.exists(1));
         LessorFixture.assertRejected(EtcdError.NOT_LEADER, fixture.keepAliveLater(1));
-        LessorFixture.assertRejected(EtcdError.NOT_LEADER, fixture.ask(callback -> new Lessor.TimeToLive(1, callback)));
+        LessorFixture.assertRejected(
+                EtcdError.NOT_LEADER, fixture.ask(callback -> new Lessor.TimeToLive(1, Origin.LOCAL, callback)));
         assertEquals(List.of(1L), fixture.leases());
     }
 
@@ -109,7 +111,7 @@ class LessorLeadershipTest {
         fixture.member.holdReads();
         fixture.promote(2);
         var keepAlive = fixture.keepAliveLater(1);
-        var request = fixture.ask(callback -> new Lessor.TimeToLive(1, callback));
+        var request = fixture.ask(callback -> new Lessor.TimeToLive(1, Origin.LOCAL, callback));
         fixture.settle();
         fixture.demote(0);
         LessorFixture.assertRejected(EtcdError.LEADER_CHANGED, keepAlive);
@@ -259,7 +261,7 @@ class LessorLeadershipTest {
         fixture.promote(2);
         fixture.grant(1, 10);
         fixture.advanceSeconds(5);
-        fixture.lessor.tell(new Lessor.KeepAlive(1, outcome -> {
+        fixture.lessor.tell(new Lessor.KeepAlive(1, Origin.LOCAL, outcome -> {
             throw new IllegalStateException("injected callback failure");
         }));
         fixture.settle();
@@ -322,7 +324,7 @@ class LessorLeadershipTest {
         fixture.grant(2, 60);
         fixture.member.holdProposals();
         fixture.advanceSeconds(6);
-        fixture.lessor.tell(new Lessor.KeepAlive(2, outcome -> {
+        fixture.lessor.tell(new Lessor.KeepAlive(2, Origin.LOCAL, outcome -> {
             throw new IllegalStateException("restarts the lessor");
         }));
         var keepAlive = fixture.keepAliveLater(1);

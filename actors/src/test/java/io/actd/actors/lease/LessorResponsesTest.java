@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.api.ReadTask.Origin;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -108,7 +109,7 @@ class LessorResponsesTest {
         fixture.member.holdReads();
         fixture.member.leadAhead(2);
         var keepAlive = fixture.keepAliveLater(5);
-        var timeToLive = fixture.ask(callback -> new Lessor.TimeToLive(5, callback));
+        var timeToLive = fixture.ask(callback -> new Lessor.TimeToLive(5, Origin.LOCAL, callback));
         fixture.settle();
         assertFalse(keepAlive.isDone());
         assertFalse(timeToLive.isDone());
@@ -127,7 +128,8 @@ class LessorResponsesTest {
         fixture.member.addVoters();
         fixture.member.rejectReads(EtcdError.TIMEOUT);
         LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.keepAliveLater(5));
-        LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(5, callback)));
+        LessorFixture.assertRejected(
+                EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(5, Origin.LOCAL, callback)));
     }
 
     /**
@@ -141,14 +143,16 @@ class LessorResponsesTest {
         fixture.member.removeItself();
         fixture.member.rejectReads(EtcdError.TIMEOUT);
         LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.keepAliveLater(5));
-        LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(5, callback)));
+        LessorFixture.assertRejected(
+                EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(5, Origin.LOCAL, callback)));
     }
 
     @Test
     void linearizableReadFails_returnsErrorNotZero() { // spec L-13, L-15
         fixture.member.rejectReads(EtcdError.TIMEOUT);
         LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.keepAliveLater(77));
-        LessorFixture.assertRejected(EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(77, callback)));
+        LessorFixture.assertRejected(
+                EtcdError.TIMEOUT, fixture.ask(callback -> new Lessor.TimeToLive(77, Origin.LOCAL, callback)));
     }
 
     @Test
@@ -165,7 +169,8 @@ class LessorResponsesTest {
         assertEquals(
                 Set.of(ByteString.copyFromUtf8("a"), ByteString.copyFromUtf8("b")), Set.copyOf(response.getKeysList()));
         var bare = LessorFixture.ok(
-                LeaseTimeToLiveResponse.class, fixture.ask(callback -> new Lessor.TimeToLive(5, callback)));
+                LeaseTimeToLiveResponse.class,
+                fixture.ask(callback -> new Lessor.TimeToLive(5, Origin.LOCAL, callback)));
         assertEquals(0, bare.getKeysCount());
     }
 
@@ -220,7 +225,7 @@ class LessorResponsesTest {
                 EtcdError.LEASE_LIST_TOO_LARGE,
                 assertThrows(RequestException.class, () -> fixture.timeToLive(1))
                         .error());
-        var withoutKeys = fixture.ask(callback -> new Lessor.TimeToLive(1, callback));
+        var withoutKeys = fixture.ask(callback -> new Lessor.TimeToLive(1, Origin.LOCAL, callback));
         assertEquals(
                 60, LessorFixture.ok(LeaseTimeToLiveResponse.class, withoutKeys).getGrantedTTL());
     }

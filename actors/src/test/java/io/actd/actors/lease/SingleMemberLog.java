@@ -71,7 +71,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     private final List<InternalRaftRequest> proposed = new ArrayList<>();
     private final Deque<Runnable> heldProposals = new ArrayDeque<>();
     private final Deque<ReadTask> heldReads = new ArrayDeque<>();
-    private volatile RaftStatus status = new RaftStatus(RoleName.FOLLOWER, 0, 1, 0, Long.MAX_VALUE);
+    private volatile RaftStatus status = new RaftStatus(RoleName.FOLLOWER, 0, 1, 0, Long.MAX_VALUE, 0);
     private volatile Consumer<List<LeaseChange>> onChanges = changes -> {};
     private @Nullable EtcdError proposalError;
     private @Nullable EtcdError readError;
@@ -111,16 +111,16 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     public void lead(long term) {
-        status = new RaftStatus(RoleName.LEADER, MEMBER, term, 0, Long.MAX_VALUE);
+        status = new RaftStatus(RoleName.LEADER, MEMBER, term, 0, Long.MAX_VALUE, 0);
     }
 
     /** Makes this member the leader while the next entry is committed but not applied yet. */
     void leadAhead(long term) {
-        status = new RaftStatus(RoleName.LEADER, MEMBER, term, index + 1, Long.MAX_VALUE);
+        status = new RaftStatus(RoleName.LEADER, MEMBER, term, index + 1, Long.MAX_VALUE, 0);
     }
 
     public void follow(long leader, long term) {
-        status = new RaftStatus(RoleName.FOLLOWER, leader, term, 0, Long.MAX_VALUE);
+        status = new RaftStatus(RoleName.FOLLOWER, leader, term, 0, Long.MAX_VALUE, 0);
     }
 
     public synchronized void rejectProposals(@Nullable EtcdError error) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** When a follower resends the proposals that it has forwarded. */
 class ForwardedProposalsTest {
     private static final long MILLI = 1_000_000;
-    private static final RaftStatus FOLLOWING = new RaftStatus(RoleName.FOLLOWER, 1, 5, 0, 0);
+    private static final RaftStatus FOLLOWING = new RaftStatus(RoleName.FOLLOWER, 1, 5, 0, 0, 0);
 
     private final PendingResponses pending = new PendingResponses(100, MemoryBudgets.ofHeap(1 << 30));
     private final List<RepeatedProposal> repeated = new ArrayList<>();

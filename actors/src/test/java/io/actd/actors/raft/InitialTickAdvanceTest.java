@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
  */
 class InitialTickAdvanceTest {
     private static final Membership THREE = Membership.of(Set.of(1L, 2L, 3L), Set.of());
-    private static final RaftStatus NO_LEADER = new RaftStatus(RoleName.FOLLOWER, 0, 5, 0, 0);
-    private static final RaftStatus FOLLOWING_2 = new RaftStatus(RoleName.FOLLOWER, 2, 5, 0, 0);
+    private static final RaftStatus NO_LEADER = new RaftStatus(RoleName.FOLLOWER, 0, 5, 0, 0, 0);
+    private static final RaftStatus FOLLOWING_2 = new RaftStatus(RoleName.FOLLOWER, 2, 5, 0, 0, 0);
 
     private final PeerConnections connections = new PeerConnections(Clock.system(), Duration.ofHours(1));
     private final InitialTickAdvance tickAdvance = tickAdvance(8);

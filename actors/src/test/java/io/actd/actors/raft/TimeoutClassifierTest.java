@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 class TimeoutClassifierTest {
     private static final long SECOND = 1_000_000_000L;
     private static final Membership THREE = Membership.of(Set.of(1L, 2L, 3L), Set.of());
-    private static final RaftStatus FOLLOWING_2 = new RaftStatus(RoleName.FOLLOWER, 2, 5, 0, 0);
-    private static final RaftStatus LEADING = new RaftStatus(RoleName.LEADER, 1, 5, 0, 0);
-    private static final RaftStatus LOST = new RaftStatus(RoleName.FOLLOWER, 0, 5, 0, 0);
+    private static final RaftStatus FOLLOWING_2 = new RaftStatus(RoleName.FOLLOWER, 2, 5, 0, 0, 0);
+    private static final RaftStatus LEADING = new RaftStatus(RoleName.LEADER, 1, 5, 0, 0, 0);
+    private static final RaftStatus LOST = new RaftStatus(RoleName.FOLLOWER, 0, 5, 0, 0, 0);
 
     private final ManualClock clock = new ManualClock();
     private final PeerConnections connections = new PeerConnections(clock, Duration.ofSeconds(2));

@@ -40,6 +40,11 @@ public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Sema
     }
 
     @Override
+    public boolean isCurrentOnLeader() {
+        return true;
+    }
+
+    @Override
     public void validate(RequestLimits limits) {
         LeasePage.validate(request);
     }

@@ -46,7 +46,7 @@ class EventRecorderTest {
     }
 
     private void sees(RoleName role, long leader, long term) {
-        recorder.record(new MemberEvent.LeaderChanged(new RaftStatus(role, leader, term, 0, 0)));
+        recorder.record(new MemberEvent.LeaderChanged(new RaftStatus(role, leader, term, 0, 0, 0)));
     }
 
     private void applies(Member... before) {

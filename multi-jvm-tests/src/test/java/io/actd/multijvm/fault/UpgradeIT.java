@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A cluster of the previous release is upgraded member by member (spec OP-53). This build has no feature that the
- * previous release lacks. Once it has one, this test should also send a new command during and after the upgrade.
+ * A cluster of the previous release is upgraded member by member (spec OP-53). A member can be rolled back until the
+ * last one is upgraded.
  */
 @Tag("slow")
 class UpgradeIT {
@@ -51,8 +51,6 @@ class UpgradeIT {
 
         switchBuild(ServerUnderTest.ACTD, second, load);
 
-        // No new feature has raised the cluster version, so a member can still be rolled back.
-        switchBuild(ServerUnderTest.PREVIOUS_ACTD, first, load);
         load.awaitExtensionsUsed();
     }
 

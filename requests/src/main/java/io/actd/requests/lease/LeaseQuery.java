@@ -65,6 +65,11 @@ public interface LeaseQuery extends Procedure, UserOperation {
         }
 
         @Override
+        public boolean isCurrentOnLeader() {
+            return true;
+        }
+
+        @Override
         public CompletionStage<Message> execute(Call call) {
             var caller = call.permissions();
             if (!caller.isRoot()) {

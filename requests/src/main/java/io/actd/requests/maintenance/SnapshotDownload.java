@@ -44,6 +44,11 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
     }
 
     @Override
+    public boolean isCurrentOnLeader() {
+        return true;
+    }
+
+    @Override
     public boolean isEndless() {
         return false;
     }

@@ -34,6 +34,11 @@ public interface StoreScan extends Procedure, RootOperation {
     }
 
     @Override
+    default boolean isCurrentOnLeader() {
+        return true;
+    }
+
+    @Override
     default Cost cost(State state) {
         return Cost.SCAN;
     }

@@ -22,6 +22,14 @@ public interface Operation {
     Policy policy();
 
     /**
+     * Returns whether the leader includes the writes that only a follower knows to be committed (ADR 27). This is for
+     * serializable requests that have no linearizable form.
+     */
+    default boolean isCurrentOnLeader() {
+        return false;
+    }
+
+    /**
      * Rejects a request that is malformed in any state.
      *
      * @throws io.actd.protocol.RequestException if it is

@@ -89,7 +89,7 @@ final class SampleMessages {
             var type = i == commands.length - 1 ? Entry.Type.CONF_CHANGE : Entry.Type.NORMAL;
             entries.add(new Entry(7, previous + 1 + i, type, payload(commands[i])));
         }
-        return new Message.AppendEntries(1, 2, 7, new EntryId(6, previous), entries, 79);
+        return new Message.AppendEntries(1, 2, 7, new EntryId(6, previous), entries, 79, 80, entries.isEmpty());
     }
 
     static Payload payload(String text) {

@@ -57,6 +57,11 @@ public final class NetworkFaultWindow {
         return random.nextLong(faults.maxDelayNanos());
     }
 
+    long ackDelayNanos() {
+        if (faults.ackDelayNanos() > 0) hits++;
+        return faults.ackDelayNanos();
+    }
+
     /** Returns the number of bytes that were sent with its limited bandwidth. */
     public long bytes() {
         return bytes;

@@ -333,6 +333,10 @@ public final class SimulatedNetwork {
             arrival = Math.max(arrival, lastArrival.getOrDefault(channel, 0L) + 1);
             lastArrival.put(channel, arrival);
         }
+        if (message instanceof PeerMessage.Raft(Message.AppendEntriesResponse ack)) {
+            arrival +=
+                    active.stream().mapToLong(NetworkFaultWindow::ackDelayNanos).sum();
+        }
         wire.after(arrival - queue.now(), "wire", () -> {
             if (reordered) recordLoss(message.from(), message.to());
             deliver(message);

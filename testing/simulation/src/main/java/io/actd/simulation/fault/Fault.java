@@ -72,6 +72,11 @@ public record Fault(long atNanos, Kind kind, int host, long durationNanos, int a
         LOSSY,
         /** Messages on {@link AffectedLinks some links} take up to this number of milliseconds longer. */
         SLOW_NET,
+        /**
+         * Like {@link #SLOW_NET}, but only for the responses to appends, so that followers commit long before the
+         * leader.
+         */
+        SLOW_ACKS,
         /** The leader transfers leadership to the host. Counts when the transfer succeeds. */
         MOVE_LEADER,
         /** The host's member is removed. Counts when that is done. */

@@ -259,7 +259,8 @@ public final class FaultGenerator {
                     case VOTERS_SET -> random.nextBoolean() ? 3 : 5;
                     case DETECTOR_LIES -> random.nextInt(FailureDetector.Lie.values().length);
                     case FAULT_IN_CHANGE -> random.nextInt(ChangeFault.values().length);
-                    case SLOW_NET -> AffectedLinks.random(random, members).argument(1 << random.nextInt(10));
+                    case SLOW_NET, SLOW_ACKS ->
+                        AffectedLinks.random(random, members).argument(1 << random.nextInt(10));
                     default -> 0;
                 };
         return new Fault(at, kind, host, duration, argument);

@@ -218,6 +218,8 @@ public final class Nemesis {
             case LOSSY -> degradeNetwork(fault, host, new NetworkFaults(0, AffectedLinks.strength(fault), 50, 200));
             case SLOW_NET ->
                 degradeNetwork(fault, host, new NetworkFaults(AffectedLinks.strength(fault) * 1_000_000L, 0, 0, 50));
+            case SLOW_ACKS ->
+                degradeNetwork(fault, host, NetworkFaults.slowAcks(AffectedLinks.strength(fault) * 1_000_000L));
             case MOVE_LEADER -> moveLeader(host, fault);
             case MEMBER_LEAVES -> changes.leave(host, () -> count(fault));
             case MEMBER_JOINS -> changes.join(fault.argument() % 2 == 0, () -> count(fault));

@@ -285,7 +285,7 @@ public final class Soak implements Callable<Integer> {
                         Kind.SPLIT,
                         Kind.SPLIT_ONE_WAY,
                         Kind.RING));
-        counts.put("packets lost or late", result.faults(Kind.LOSSY, Kind.SLOW_NET));
+        counts.put("packets lost or late", result.faults(Kind.LOSSY, Kind.SLOW_NET, Kind.SLOW_ACKS));
         counts.put("paused", result.faults(Kind.PAUSE));
         counts.put("leadership moved", result.faults(Kind.MOVE_LEADER));
         return counts;

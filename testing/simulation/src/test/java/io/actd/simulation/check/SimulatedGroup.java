@@ -157,7 +157,7 @@ final class SimulatedGroup {
         reportStatus(candidate);
         var rival = members.get((int) (candidate.id % members.size()));
         if (rival.serves && candidate.serves && injectOnce(Flaw.LEADS_A_TERM_OF_ANOTHER)) {
-            report(rival, new RaftStatus(RoleName.LEADER, rival.id, term, rival.commitIndex, 0), rival.commitIndex);
+            report(rival, new RaftStatus(RoleName.LEADER, rival.id, term, rival.commitIndex, 0, 0), rival.commitIndex);
         }
     }
 
@@ -286,13 +286,13 @@ final class SimulatedGroup {
         if (member.term > 1 && injectOnce(Flaw.REPORTS_OLDER_TERM)) {
             report(
                     member,
-                    new RaftStatus(RoleName.FOLLOWER, 0, member.term - 1, member.commitIndex, 0),
+                    new RaftStatus(RoleName.FOLLOWER, 0, member.term - 1, member.commitIndex, 0, 0),
                     member.commitIndex);
         }
         if (injectOnce(Flaw.REPORTS_LOWER_COMMIT_INDEX)) {
             report(
                     member,
-                    new RaftStatus(RoleName.FOLLOWER, 0, member.term, member.commitIndex - 1, 0),
+                    new RaftStatus(RoleName.FOLLOWER, 0, member.term, member.commitIndex - 1, 0, 0),
                     member.commitIndex);
         }
     }
@@ -300,7 +300,12 @@ final class SimulatedGroup {
     private RaftStatus status(Member member) {
         boolean leads = member == leader;
         return new RaftStatus(
-                leads ? RoleName.LEADER : RoleName.FOLLOWER, leads ? member.id : 0, member.term, member.commitIndex, 0);
+                leads ? RoleName.LEADER : RoleName.FOLLOWER,
+                leads ? member.id : 0,
+                member.term,
+                member.commitIndex,
+                0,
+                0);
     }
 
     private void report(Member member, RaftStatus status, long applied) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.actd.actors.member.ManualClock;
 import io.actd.raft.Entry;
 import io.actd.raft.EntryId;
+import io.actd.raft.Membership;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
 import java.time.Duration;
@@ -13,18 +14,22 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A leader of term 5 with peers 2 and 3. §5.3 only requires that followers eventually learn the commit index. */
-class CommitNotifierTest {
-    private static final Duration HALF_DELAY = CommitNotifier.DELAY.dividedBy(2);
+/**
+ * A leader of term 5 with the followers 2 and 3 and the learner 4. §5.3 only requires that followers eventually learn
+ * the commit index.
+ */
+class MessageCoalescerTest {
+    private static final Duration HALF_DELAY = MessageCoalescer.DELAY.dividedBy(2);
 
     private final ManualClock clock = ManualClock.nearOverflow();
     private final List<String> sent = new ArrayList<>();
-    private final CommitNotifier notifier = new CommitNotifier(clock, message -> sent.add(text(message)), this::due);
+    private final MessageCoalescer coalescer = new MessageCoalescer(
+            clock, () -> Membership.of(Set.of(1L, 2L, 3L), Set.of(4L)), message -> sent.add(text(message)), this::due);
     private int timesDue;
 
     private void due() {
         timesDue++;
-        notifier.sendDue();
+        coalescer.sendDue();
     }
 
     private static String text(Message message) {
@@ -33,17 +38,33 @@ class CommitNotifierTest {
                     case Message.AppendEntries append ->
                         " append " + append.entries().size() + " commit " + append.leaderCommit();
                     case Message.ReadIndexResponse response -> " read at " + response.readIndex();
+                    case Message.Heartbeat heartbeat -> " round " + heartbeat.readRound();
                     default -> " other";
                 };
     }
 
     private void committed(long peer, long index) {
-        notifier.send(new Message.AppendEntries(1, peer, 5, new EntryId(5, index), List.of(), index));
+        coalescer.send(new Message.AppendEntries(1, peer, 5, new EntryId(5, index), List.of(), index, index, true));
+    }
+
+    private void announced(long peer, long index) {
+        coalescer.send(new Message.AppendEntries(1, peer, 5, new EntryId(5, index), List.of(), 0, index, true));
+    }
+
+    private void heartbeat(long round, long... peers) {
+        for (long peer : peers) coalescer.send(new Message.Heartbeat(1, peer, 5, 0, round));
+    }
+
+    private void startSecondRoundAfterPeer3ConfirmedFirst() {
+        heartbeat(1, 2, 3);
+        for (long peer : List.of(4, 3, 2)) coalescer.onHeartbeatResponse(peer, 1);
+        sent.clear();
+        heartbeat(2, 2, 3);
     }
 
     private void append(long peer, long index, long commitIndex) {
         var entry = new Entry(5, index, Entry.Type.NORMAL, Payload.EMPTY);
-        notifier.send(new Message.AppendEntries(1, peer, 5, new EntryId(5, index - 1), List.of(entry), commitIndex));
+        coalescer.send(new Message.AppendEntries(1, peer, 5, new EntryId(5, index - 1), List.of(entry), commitIndex));
     }
 
     private void pass(Duration time) {
@@ -58,7 +79,7 @@ class CommitNotifierTest {
         assertEquals(List.of(), sent);
         pass(HALF_DELAY);
         assertEquals(List.of("2 append 0 commit 7"), sent);
-        pass(CommitNotifier.DELAY);
+        pass(MessageCoalescer.DELAY);
         assertEquals(1, timesDue);
     }
 
@@ -67,7 +88,7 @@ class CommitNotifierTest {
         committed(2, 7);
         committed(3, 7);
         append(2, 8, 7);
-        pass(CommitNotifier.DELAY);
+        pass(MessageCoalescer.DELAY);
         assertEquals(List.of("2 append 1 commit 7", "3 append 0 commit 7"), sent);
     }
 
@@ -87,13 +108,13 @@ class CommitNotifierTest {
         committed(3, 7);
         pass(HALF_DELAY);
         assertEquals(List.of("2 append 0 commit 7"), sent);
-        pass(CommitNotifier.DELAY);
+        pass(MessageCoalescer.DELAY);
         assertEquals(List.of("2 append 0 commit 7", "3 append 0 commit 7"), sent);
     }
 
     @Test
     void peerForwardedProposal_isNotifiedImmediately() {
-        notifier.onProposalForwarded(2, 8);
+        coalescer.onAwaited(2, 8);
         committed(2, 7);
         committed(2, 8);
         committed(2, 9);
@@ -104,7 +125,7 @@ class CommitNotifierTest {
     void peerRequestedReadIndex_isNotifiedBeforeResponse() { // thesis §6.4: the read runs once the follower has
         // applied that index
         committed(2, 7);
-        notifier.send(new Message.ReadIndexResponse(1, 2, 5, 4, 7));
+        coalescer.send(new Message.ReadIndexResponse(1, 2, 5, 4, 7));
         assertEquals(List.of("2 append 0 commit 7", "2 read at 7"), sent);
     }
 
@@ -112,9 +133,53 @@ class CommitNotifierTest {
     void flush_sendsAllDelayedAppends() {
         committed(2, 7);
         committed(3, 7);
-        notifier.flush();
+        coalescer.flush();
         assertEquals(Set.of("2 append 0 commit 7", "3 append 0 commit 7"), Set.copyOf(sent));
-        pass(CommitNotifier.DELAY);
+        pass(MessageCoalescer.DELAY);
         assertEquals(2, sent.size());
+    }
+
+    @Test
+    void peerHasSyncedAnnouncedEntry_getsNoCommitIndex() {
+        announced(2, 7);
+        announced(3, 7);
+        coalescer.flush();
+        sent.clear();
+        coalescer.onAcknowledged(2, 7);
+        committed(2, 7);
+        committed(3, 7);
+        coalescer.onAcknowledged(3, 7);
+        pass(MessageCoalescer.DELAY);
+        assertEquals(List.of(), sent);
+    }
+
+    @Test
+    void peerWithSlowDiskAwaitsRead_getsCommitIndexImmediately() {
+        announced(2, 7);
+        coalescer.send(new Message.ReadIndexResponse(1, 2, 5, 4, 7));
+        committed(2, 7);
+        assertEquals(List.of("2 append 0 commit 0", "2 read at 7", "2 append 0 commit 7"), sent);
+    }
+
+    @Test
+    void fastestVoterConfirmsRead_otherIsNotAsked() {
+        startSecondRoundAfterPeer3ConfirmedFirst();
+        coalescer.onHeartbeatResponse(3, 2);
+        pass(MessageCoalescer.DELAY);
+        assertEquals(List.of("3 round 2"), sent);
+    }
+
+    @Test
+    void fastestVoterIsSilent_otherIsAskedAfterDelay() {
+        startSecondRoundAfterPeer3ConfirmedFirst();
+        pass(MessageCoalescer.DELAY);
+        assertEquals(List.of("3 round 2", "2 round 2"), sent);
+    }
+
+    @Test
+    void periodicHeartbeatsDuringRound_areNotDelayed() {
+        startSecondRoundAfterPeer3ConfirmedFirst();
+        heartbeat(2, 2, 3, 4);
+        assertEquals(List.of("3 round 2", "2 round 2", "3 round 2", "4 round 2"), sent);
     }
 }
