@@ -32,7 +32,8 @@ var workloads = map[string]func(*run){
 	"watch":           watch,
 	"consistent-read": consistentRead,
 	"update":          update,
-	"ordinary":        ordinary,
+	"ordinary":        func(r *run) { ordinary(r, time.Second/ordinaryRate) },
+	"ordinary-warmup": func(r *run) { ordinary(r, 0) },
 	"puts":            floodPuts(500, smallBytes),
 
 	"victim":        victim,
@@ -186,7 +187,8 @@ func update(r *run) {
 
 // ordinary sends updates and linearizable Gets in turn at a fixed rate, while three clients watch all pods. An operation is timed
 // from when it was due, so a stall counts for every request that it delays.
-func ordinary(r *run) {
+// With an interval of 0, a few clients send as fast as they can. More would form batches, which take other paths in the server.
+func ordinary(r *run, interval time.Duration) {
 	pods := loadPods(r)
 	for _, client := range r.clients[:3] {
 		responses := client.Watch(clientv3.WithRequireLeader(r.ctx), podPrefix, clientv3.WithPrefix(), clientv3.WithPrevKV())
@@ -196,10 +198,13 @@ func ordinary(r *run) {
 		}()
 	}
 	r.begin()
-	interval, clients := time.Second/ordinaryRate, len(r.clients)
+	clients, continues := len(r.clients), func(n int) bool { return n < int(r.duration/interval) }
+	if interval == 0 {
+		clients, continues = min(clients, 5), func(int) bool { return time.Since(r.start) < r.duration }
+	}
 	for client := range clients {
 		r.tasks.Go(func() {
-			for n := client; n < int(r.duration/interval); n += clients {
+			for n := client; continues(n); n += clients {
 				due := r.start.Add(time.Duration(n) * interval)
 				time.Sleep(time.Until(due))
 				if (client+n/clients)%2 == 0 {

@@ -249,7 +249,7 @@ public final class Bench implements Callable<Integer> {
             results.add("start-idle-cluster", benchmark.idleCluster(secondsOption.orElse(30)));
         }
         if (only.matcher("ordinary").find()) {
-            results.add("start-puts", benchmark.ordinaryLoad(secondsOption.orElse(60)));
+            for (var row : benchmark.ordinaryLoad(secondsOption.orElse(60))) results.add("start-puts", row);
         }
         if (only.matcher("puts").find()) results.add("start-puts", benchmark.firstPuts(secondsOption.orElse(25)));
     }

@@ -8,6 +8,13 @@ import java.util.LongSummaryStatistics;
 /** New members, with empty data directories. */
 record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd) {
     static final String ORDINARY_LOAD = "240 requests a second";
+    static final String WARM_ORDINARY_LOAD = ORDINARY_LOAD + ", warm";
+
+    /** How many periods of the same requests at full speed precede the warm state. */
+    private static final int WARM_UP_PERIODS = 3;
+
+    /** This workload also compacts, so that a fast machine does not reach the quota. */
+    private static final String WARM_UP = "ordinary-warmup";
 
     private static final int CONNECTIONS = 50;
 
@@ -71,18 +78,31 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
         }
     }
 
-    /** The everyday requests of a Kubernetes API server on three members, in their second period of {@code seconds}. */
-    Table ordinaryLoad(int seconds) throws IOException, InterruptedException {
-        var conditions = seconds + " s after " + seconds + " s";
-        return new Comparison(ORDINARY_LOAD, ordinary(actd, seconds), ordinary(etcd, seconds), conditions).table();
+    /**
+     * Returns two rows for the everyday requests of a Kubernetes API server on three members: for their second period
+     * of {@code seconds}, and for a period after a warm-up.
+     */
+    List<Table> ordinaryLoad(int seconds) throws IOException, InterruptedException {
+        var ours = ordinary(actd, seconds);
+        var theirs = ordinary(etcd, seconds);
+        var early = seconds + " s after " + seconds + " s";
+        var warm = seconds + " s after " + WARM_UP_PERIODS * seconds + " s at full speed";
+        return List.of(
+                new Comparison(ORDINARY_LOAD, ours.early(), theirs.early(), early).table(),
+                new Comparison(WARM_ORDINARY_LOAD, ours.warm(), theirs.warm(), warm).table());
     }
 
-    private static Sample ordinary(ServerUnderTest.Starter starter, int seconds)
+    private record Periods(Sample early, Sample warm) {}
+
+    private static Periods ordinary(ServerUnderTest.Starter starter, int seconds)
             throws IOException, InterruptedException {
         try (var target = starter.start(3)) {
             run(target, "prepare", seconds);
             run(target, "ordinary", seconds);
-            return run(target, "ordinary", seconds);
+            var early = run(target, "ordinary", seconds);
+            for (int i = 0; i < WARM_UP_PERIODS; i++) run(target, WARM_UP, seconds);
+            run(target, "ordinary", Math.ceilDiv(seconds, 2)); // lets the background work of the warm-up end
+            return new Periods(early, run(target, "ordinary", seconds));
         }
     }
 
@@ -100,7 +120,12 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
     private static Sample run(ServerUnderTest target, String workload, int seconds)
             throws IOException, InterruptedException {
         var generator = KubernetesBenchmark.startGenerator(
-                target, ServerUnderTest.Members.ALL, workload, CONNECTIONS, "-seconds=" + seconds);
+                target,
+                ServerUnderTest.Members.ALL,
+                workload,
+                CONNECTIONS,
+                "-seconds=" + seconds,
+                "-compact=" + workload.equals(WARM_UP));
         return KubernetesBenchmark.measure(generator, target, false).print(workload, target.name);
     }
 }
