@@ -14,6 +14,7 @@ import io.actd.actors.cluster.PeerListUpdater;
 import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.corruption.StoreRepairer;
+import io.actd.actors.dispatch.EventLoopSetup;
 import io.actd.actors.forwarding.LeaderForwarder;
 import io.actd.actors.health.DelayMonitor;
 import io.actd.actors.health.Measurement;
@@ -21,7 +22,6 @@ import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
 import io.actd.actors.maintenance.AutoCompactor;
 import io.actd.actors.maintenance.SpaceMonitor;
-import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.peer.PeerIdentity;
@@ -37,6 +37,7 @@ import io.actd.actors.snapshot.SnapshotRoom;
 import io.actd.actors.snapshot.SnapshotSettings;
 import io.actd.actors.supervision.Supervision;
 import io.actd.actors.wal.WalReader;
+import io.actd.actors.watch.WatchActivity;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
 import io.actd.persistence.environment.DiskSpace;
@@ -87,6 +88,7 @@ final class MemberActors {
     private final OperationTimer walTimer;
     private final OperationTimer flushTimer;
     private final PeerTransport peers;
+    private final WatchActivity watchActivity = new WatchActivity();
     final PeerListUpdater peerList;
     final PeerQueries queries;
     final StatusExchange statuses;
@@ -138,8 +140,12 @@ final class MemberActors {
         this.peerList = new PeerListUpdater(
                 config, files.machine().view(), peers, facade.connections(), () -> guardian.tell(new Member.Removed()));
         var watches = WatchSettings.of(config.watchProgressInterval(), config.maxRequestBytes(), environment.memory());
-        this.watchHub =
-                spawnRestarting(WatchHub.create(facade, watches, metrics), "watch-hub", MemberApi.CLIENT_DISPATCHER);
+        EventLoopSetup.of(context.getSystem().classicSystem().settings())
+                .assign(WatchActivity.DISPATCHER, watchActivity::eventLoop);
+        this.watchHub = spawnRestarting(
+                WatchHub.create(facade, watches, watchActivity, metrics),
+                "watch-hub",
+                DispatcherSelector.fromConfig(WatchActivity.DISPATCHER));
         var lessorSettings =
                 LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
         this.lessor =
@@ -261,6 +267,7 @@ final class MemberActors {
                 facade.pending,
                 new ReadExecutor(context.getSystem().executionContext()),
                 watchHub,
+                watchActivity,
                 lessor,
                 flusher,
                 config.flushInterval(),

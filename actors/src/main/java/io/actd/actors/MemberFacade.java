@@ -18,6 +18,7 @@ import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.PendingResponses;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.cluster.ReconfigurationChecks;
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.actors.forwarding.LeaderForwarder;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.member.MemberApi;
@@ -368,6 +369,11 @@ final class MemberFacade implements MemberApi {
         @Override
         public Origin origin() {
             return Objects.requireNonNull(task).origin();
+        }
+
+        @Override
+        public @Nullable EventLoop eventLoop() {
+            return Objects.requireNonNull(task).eventLoop();
         }
     }
 

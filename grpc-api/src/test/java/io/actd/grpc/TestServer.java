@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.actors.Member;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ServiceStatus;
+import io.actd.actors.dispatch.EventLoopSetup;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -258,7 +259,8 @@ public final class TestServer implements AutoCloseable {
                 "actd",
                 BootstrapSetup.create(ConfigFactory.parseString(options.settings + "\n" + PEKKO)
                                 .withFallback(ConfigFactory.load(WITHOUT_MANIFESTS)))
-                        .withClassloader(WITHOUT_MANIFESTS));
+                        .withClassloader(WITHOUT_MANIFESTS)
+                        .and(new EventLoopSetup()));
         var member = options.view.apply(ready.get(60, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
         var processor = ApiServer.processor(system, member, config, options.metrics);

@@ -305,7 +305,7 @@ final class CallSteps {
         if (call.isNested()) {
             run(() -> call.result().complete(encoder.apply(body)));
         } else if (eventLoop != null && body.sizeBytes() <= MAX_ENCODED_ON_LOOP_BYTES) {
-            eventLoop.execute(() -> respond(body));
+            eventLoop.run(() -> respond(body));
         } else {
             respond(body);
         }

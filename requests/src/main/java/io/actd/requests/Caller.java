@@ -2,6 +2,7 @@ package io.actd.requests;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.PutMetadata;
 import io.actd.requests.memory.ClientMemory;
@@ -10,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -44,14 +44,13 @@ public record Caller(
      * Where a call comes from. Each part is null if the transport does not provide it.
      *
      * @param memory the connection's share of the member's memory
-     * @param eventLoop runs a task on the thread of the connection. It must run every task, even after the connection
-     *     has closed
+     * @param eventLoop the thread of the connection
      */
     public record Origin(
             @Nullable InetSocketAddress address,
             @Nullable ClientMemory memory,
             @Nullable Lifetime lifetime,
-            @Nullable Executor eventLoop) {
+            @Nullable EventLoop eventLoop) {
         /** Creates the origin of a call that has no event loop. */
         public Origin(@Nullable InetSocketAddress address, @Nullable ClientMemory memory, @Nullable Lifetime lifetime) {
             this(address, memory, lifetime, null);

@@ -1,17 +1,19 @@
 package io.actd.requests;
 
 import io.actd.actors.api.ReadTask;
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.statemachine.operation.Operation.Consistency;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Waits until this member has applied everything that was committed before (spec RG-1). */
 record ReadIndexWait(
         Call call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure, long startNanos)
         implements ReadTask {
 
-    /** Calls one of the two actions, usually on an actor's thread. They must neither block nor throw. */
+    /** Calls one of the two actions, on any thread. They must neither block nor throw. */
     static void start(Call call, Consistency consistency, Runnable onReady, Consumer<Throwable> onFailure) {
         call.member().linearizableRead(new ReadIndexWait(call, consistency, onReady, onFailure, call.nanoTime()));
     }
@@ -31,5 +33,10 @@ record ReadIndexWait(
                 && !call.member().status().hasLeader();
         if (call.isWrite()) call.processor().metrics().recordFailedProposal();
         onFailure.accept(new RequestException(likeWrite ? EtcdError.DEADLINE_EXCEEDED : error));
+    }
+
+    @Override
+    public @Nullable EventLoop eventLoop() {
+        return call.caller().origin().eventLoop();
     }
 }

@@ -12,6 +12,7 @@ import io.actd.actors.Member;
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.cluster.TestCluster;
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfigBuilder;
 import io.actd.actors.member.MemberDependencies;
@@ -122,7 +123,11 @@ abstract class ProcessorFixture {
         Caller caller(Duration timeout) {
             var lifetime = new Caller.Lifetime(closed, closed, closed, type -> {});
             return new Caller(
-                    new Caller.Origin(null, processor.memory().forConnection(), lifetime, eventLoop),
+                    new Caller.Origin(
+                            null,
+                            processor.memory().forConnection(),
+                            lifetime,
+                            eventLoop == null ? null : new EventLoop(eventLoop, () -> false)),
                     new Caller.Credentials.Presented(token, () -> null),
                     ClientType.OTHER,
                     /* requireLeader= */ false,

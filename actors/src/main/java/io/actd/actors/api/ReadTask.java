@@ -1,5 +1,6 @@
 package io.actd.actors.api;
 
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.protocol.EtcdError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,10 @@ public interface ReadTask {
         public static final Origin LOCAL = new Origin(0, 0);
     }
 
-    /** Performs the read against a sufficiently fresh state. Runs on a dispatcher thread and must not block. */
+    /**
+     * Performs the read against a sufficiently fresh state. Runs on a dispatcher or its {@link #eventLoop}, and must
+     * not block.
+     */
     void run();
 
     /** Reports that the read cannot be served. Must not block. */
@@ -29,5 +33,10 @@ public interface ReadTask {
     /** Returns where the request behind this read comes from. It may save the leader a round of heartbeats (ADR 7). */
     default Origin origin() {
         return Origin.LOCAL;
+    }
+
+    /** Returns the event loop that sends the response, on which the read may run as well; null if there is none. */
+    default @Nullable EventLoop eventLoop() {
+        return null;
     }
 }

@@ -70,8 +70,12 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     /** The messages of the applier. */
     public sealed interface Command {}
 
-    /** Committed entries that directly follow those sent before. */
-    public record Apply(List<Entry> entries) implements Command {}
+    /**
+     * Committed entries that directly follow those sent before.
+     *
+     * @param timed whether the sender needs {@link AppliedTo} for them even if they change no membership
+     */
+    public record Apply(List<Entry> entries, boolean timed) implements Command {}
 
     /**
      * Replaces the store with a snapshot that is newer than every entry sent before and is recorded in the WAL (§7). It
@@ -105,7 +109,8 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     public sealed interface Report {}
 
     /**
-     * All entries up to {@code index} are applied.
+     * All entries up to {@code index} are applied. It wakes Raft's thread, and so is sent only after a conf change, a
+     * snapshot or timed entries.
      *
      * @param membership the new membership, null if no conf change was applied
      */
@@ -164,6 +169,9 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     /** Term of the last entry applied. */
     private long term;
+
+    /** The index of the last entry in a timed {@link Apply}. */
+    private long timedIndex;
 
     private FlushState flush = new Idle();
     /** Whether the next flush should begin as soon as it can. */
@@ -255,6 +263,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     private void onApply(Apply apply) {
         committed.addAll(apply.entries());
+        if (apply.timed()) timedIndex = apply.entries().getLast().index();
         applyCommitted();
     }
 
@@ -295,6 +304,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         List<LeaseChange> leaseChanges = new ArrayList<>();
         List<Runnable> completions = new ArrayList<>();
         Membership changed = null;
+        boolean timed = state.appliedIndex() < timedIndex;
         long compactedBefore = state.store().compactedRevision();
         long startNanos = clock.nanoTime();
         // A small entry can write a lot (DeleteRange, ignore_value), so written records count too.
@@ -331,12 +341,14 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
             // A compaction begins after the next flush, and a new member needs a snapshot that lists it.
             flushDue |= applied.compacted() || changed != null;
         }
-        if (!events.isEmpty()) dependencies.watchHub().tell(new WatchHub.Published(events));
+        if (dependencies.watchActivity().onApplied(events)) {
+            dependencies.watchHub().tell(new WatchHub.Published(events));
+        }
         if (state.store().compactedRevision() > compactedBefore) {
             dependencies.watchHub().tell(new WatchHub.Compacted());
         }
         if (!leaseChanges.isEmpty()) dependencies.lessor().tell(new Lessor.Changed(leaseChanges));
-        owner.tell(new AppliedTo(state.appliedIndex(), changed));
+        if (timed || changed != null) owner.tell(new AppliedTo(state.appliedIndex(), changed));
         completions.forEach(Runnable::run);
         if (state.appliedTerm() > term) {
             term = state.appliedTerm();

@@ -5,6 +5,7 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.OperationTimer;
 import io.actd.actors.api.Problem;
 import io.actd.actors.lease.Lessor;
+import io.actd.actors.watch.WatchActivity;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Environment;
 import io.actd.statemachine.StateMachine;
@@ -31,6 +32,7 @@ public record ApplierDependencies(
         PendingResponses pending,
         ReadExecutor readExecutor,
         ActorRef<WatchHub.Command> watchHub,
+        WatchActivity watchActivity,
         ActorRef<Lessor.Command> lessor,
         ActorRef<StoreFlusher.Command> flusher,
         Duration flushInterval,

@@ -2,16 +2,25 @@ package io.actd.actors.applier;
 
 import com.google.common.collect.Lists;
 import io.actd.actors.api.ReadTask;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Runs reads on dispatcher threads in small batches, so that several small reads share one thread hand-off. */
+/**
+ * Runs reads with few thread switches. A few reads go straight to the event loops that send their responses. Many would
+ * hold up those loops, and run on a dispatcher in small batches.
+ */
 public record ReadExecutor(Executor executor) {
     private static final int READS_PER_TASK = 16;
 
-    /** Submits the reads without waiting for them. The caller must not modify the list afterwards. */
+    /** Submits the reads without waiting for them. */
     public void runAll(List<ReadTask> reads) {
-        for (var batch : Lists.partition(reads, READS_PER_TASK)) executor.execute(() -> run(batch));
+        var remaining = new ArrayList<ReadTask>();
+        for (var read : reads) {
+            var loop = reads.size() <= READS_PER_TASK ? read.eventLoop() : null;
+            if (loop == null || !loop.offer(read::run)) remaining.add(read);
+        }
+        for (var batch : Lists.partition(remaining, READS_PER_TASK)) executor.execute(() -> run(batch));
     }
 
     /**

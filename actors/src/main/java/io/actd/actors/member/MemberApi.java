@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /** A running member, as its process sees it: its state and log, leases, watches and membership. Thread-safe. */
 public interface MemberApi extends ProposalApi, ReadApi {
-    /** The dispatcher for streams and watches, thousands of which must not delay leases or unary calls. */
+    /** The dispatcher for streams, thousands of which must not delay leases or unary calls. */
     DispatcherSelector CLIENT_DISPATCHER = DispatcherSelector.fromConfig("actd.client-dispatcher");
 
     /** Returns the number of local commands and membership changes that are waiting to be applied. */

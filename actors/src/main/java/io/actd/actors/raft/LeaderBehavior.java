@@ -165,4 +165,9 @@ final class LeaderBehavior extends RoleBehavior {
         senders.stopAll();
         dependencies.applier().lessor().tell(Lessor.Demoted.INSTANCE);
     }
+
+    @Override
+    boolean isTimingEntry() {
+        return senders.isTimingEntry();
+    }
 }

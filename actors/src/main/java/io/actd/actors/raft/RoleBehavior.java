@@ -64,7 +64,7 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
 
     private void apply(List<Entry> entries) {
         dependencies.metrics().committed(entries.getLast().index());
-        driver.applier.tell(new Applier.Apply(entries));
+        driver.applier.tell(new Applier.Apply(entries, isTimingEntry()));
     }
 
     /** Runs the reads once their index is committed and applied. */
@@ -88,4 +88,9 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
 
     /** Ends the work of this role when another behavior takes over. */
     void onExit() {}
+
+    /** Returns whether this role is measuring how long an entry takes until it is applied. */
+    boolean isTimingEntry() {
+        return false;
+    }
 }

@@ -5,6 +5,7 @@ import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.peer.PeerProto.SnapshotAck;
 import io.actd.raft.SnapshotMetadata;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,6 +19,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * parent.
  */
 public final class SnapshotSenders<C> {
+    /** Without a transfer, entries are timed at most this often, because each measurement costs a thread switch. */
+    private static final long IDLE_SAMPLE_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
+
     private record Transfer(long transferId, ActorRef<SnapshotSender.Command> sender) {}
 
     private final ActorContext<C> context;
@@ -48,6 +52,7 @@ public final class SnapshotSenders<C> {
 
         this.context = context;
         this.clock = source.environment().clock();
+        this.timedSinceNanos = clock.nanoTime() - IDLE_SAMPLE_INTERVAL_NANOS;
         this.source = source;
         this.pacer = new SnapshotPacer(source.settings().chunkBytes());
         this.wrapFinished = wrapFinished;
@@ -100,8 +105,15 @@ public final class SnapshotSenders<C> {
      */
     public void onAppended(long index) {
         if (timedIndex != 0) return;
+        long now = clock.nanoTime();
+        if (running.isEmpty() && now - timedSinceNanos < IDLE_SAMPLE_INTERVAL_NANOS) return;
         timedIndex = index;
-        timedSinceNanos = clock.nanoTime();
+        timedSinceNanos = now;
+    }
+
+    /** Returns whether a measurement waits for {@link #onApplied}. */
+    public boolean isTimingEntry() {
+        return timedIndex != 0;
     }
 
     /** Records that all entries up to this index are applied. */

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -48,7 +49,10 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     /** Messages to the hub. */
     public sealed interface Command {}
 
-    /** From the applier: these revisions are applied and readable. They are ascending and contiguous. */
+    /**
+     * From the applier: these revisions are applied and readable. They are ascending and contiguous. It sends none
+     * while there is no stream.
+     */
     public record Published(List<RevisionEvents> revisions) implements Command {}
 
     /**
@@ -86,27 +90,27 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     /** Limits the notifications after compactions to 10 000 a second on average. */
     private static final Duration PROGRESS_PAUSE_PER_WATCH = Duration.ofNanos(100_000);
 
-    private static final long UNKNOWN = -1;
     private static final double GOLDEN_RATIO = 0.618033988749895;
 
     private final WatchSource source;
     private final WatchSettings settings;
+    private final WatchActivity activity;
     private final MemberMetrics metrics;
     private final DeliveryBatcher batcher;
     private final WatcherGroup synced = new WatcherGroup();
     private final Map<ActorRef<WatchStream.Command>, Subscriber> subscribers = new LinkedHashMap<>();
     private final Map<Object, ClientStreams> clients = new LinkedHashMap<>();
     /**
-     * [volatile] All revisions up to this one were routed; monotonic. {@link #UNKNOWN} until a watch joins or a
-     * revision is published.
+     * [volatile] All revisions up to this one were routed, or were in the store when the first stream opened. Valid and
+     * monotonic while there is a stream.
      */
-    private long publishedRevision = UNKNOWN;
+    private long publishedRevision;
     /**
      * [volatile] The store revision that the applier last reported; monotonic. At first it may be behind
      * {@link #publishedRevision}, because the applier still reports revisions that were in the store when the first
-     * watch joined.
+     * stream opened.
      */
-    private long reportedRevision = UNKNOWN;
+    private long reportedRevision;
 
     /** The compactions since progress was last reported, including the one that caused that; 0 after the pause. */
     private long recentCompactions;
@@ -119,18 +123,26 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
      * Creates the behavior, which should be restarted on failure. It first reads the member's store when a stream
      * opens.
      */
-    public static Behavior<Command> create(ReadApi member, WatchSettings settings, MemberMetrics metrics) {
-        return create(WatchSource.of(member), settings, metrics);
+    public static Behavior<Command> create(
+            ReadApi member, WatchSettings settings, WatchActivity activity, MemberMetrics metrics) {
+        return create(WatchSource.of(member), settings, activity, metrics);
     }
 
-    static Behavior<Command> create(WatchSource source, WatchSettings settings, MemberMetrics metrics) {
-        return Behaviors.setup(context -> new WatchHub(context, source, settings, metrics));
+    static Behavior<Command> create(
+            WatchSource source, WatchSettings settings, WatchActivity activity, MemberMetrics metrics) {
+        return Behaviors.setup(context -> new WatchHub(context, source, settings, activity, metrics));
     }
 
-    private WatchHub(ActorContext<Command> context, WatchSource source, WatchSettings settings, MemberMetrics metrics) {
+    private WatchHub(
+            ActorContext<Command> context,
+            WatchSource source,
+            WatchSettings settings,
+            WatchActivity activity,
+            MemberMetrics metrics) {
         super(context);
         this.source = source;
         this.settings = settings;
+        this.activity = activity;
         this.metrics = metrics;
         var self = context.getSelf();
         this.batcher =
@@ -174,10 +186,10 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         var reached = new LinkedHashSet<Subscriber>();
         for (var revision : revisions) {
             reportedRevision = revision.revision();
-            // Already in the store when the first watch joined: no watch has joined below.
-            if (revision.revision() <= publishedRevision) continue;
+            // Already in the store when the first stream opened: no watch has joined below.
+            if (subscribers.isEmpty() || revision.revision() <= publishedRevision) continue;
             Invariant.check(
-                    publishedRevision == UNKNOWN || revision.revision() == publishedRevision + 1,
+                    revision.revision() == publishedRevision + 1,
                     "watch-published-without-gap",
                     publishedRevision,
                     revision.revision());
@@ -282,7 +294,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private void onRestored(long revision) {
         Invariant.check(revision >= reportedRevision, "watch-restored-not-back", reportedRevision, revision);
         reportedRevision = revision;
-        if (revision <= publishedRevision) return; // already in the store when the first watch joined
+        if (revision <= publishedRevision) return; // already in the store when the first stream opened
         lagAll(subscribers.values(), publishedRevision + 1);
         publishedRevision = revision;
     }
@@ -312,6 +324,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         subscribers.put(stream, subscriber);
         client.all.add(subscriber);
         reportCounts();
+        // In this order: the applier publishes each revision that it completes after the report.
+        if (subscribers.size() == 1) publishedRevision = source.revision();
         open.opened().complete(stream);
     }
 
@@ -328,7 +342,6 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private void onJoin(Join join) {
         var subscriber = subscribers.get(join.stream());
         if (subscriber == null) return;
-        if (publishedRevision == UNKNOWN) publishedRevision = source.revision();
         synced.join(subscriber, join.number(), join.range());
         join.stream().tell(new WatchStream.Joined(join.number(), publishedRevision));
     }
@@ -375,10 +388,17 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private void failAll() {
         subscribers.values().forEach(subscriber -> subscriber.sink.fail(EtcdError.STOPPED));
         subscribers.clear();
+        activity.onCounted(0, 0, 0, null);
         metrics.watchers(0, 0, 0);
     }
 
     private void reportCounts() {
+        var loop = subscribers.values().stream()
+                .limit(WatchActivity.MAX_WATCHERS)
+                .map(subscriber -> subscriber.sink.eventLoop())
+                .filter(Objects::nonNull)
+                .findFirst();
+        activity.onCounted(watches, slowWatches, subscribers.size(), loop.orElse(null));
         metrics.watchers(watches, slowWatches, subscribers.size());
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.actors.watch;
 
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
@@ -51,6 +52,11 @@ public interface WatchResponseSink {
      * @param watches the number of the stream's watches, including the new one
      */
     default @Nullable RequestException admit(int watches) {
+        return null;
+    }
+
+    /** Returns the event loop that writes the responses; null if there is none. */
+    default @Nullable EventLoop eventLoop() {
         return null;
     }
 

@@ -12,6 +12,7 @@ import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.OperationTimer;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.lease.Lessor;
+import io.actd.actors.watch.WatchActivity;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
@@ -103,6 +104,7 @@ class SnapshotInstallTest {
                         new PendingResponses(100, environment.memory()),
                         new ReadExecutor(Runnable::run),
                         hub.ref(),
+                        new WatchActivity(),
                         lessor.ref(),
                         flusher,
                         Duration.ofMillis(100),
@@ -145,7 +147,7 @@ class SnapshotInstallTest {
 
     private void applyTo(int index) {
         applier.tell(
-                new Applier.Apply(List.copyOf(log.subList((int) state.view().appliedIndex(), index))));
+                new Applier.Apply(List.copyOf(log.subList((int) state.view().appliedIndex(), index)), true));
         awaitApplied(index);
     }
 
@@ -253,7 +255,7 @@ class SnapshotInstallTest {
         var snapshot = received();
         assertTrue(old.indexBytes() < 1000);
         assertThrows(BackendClosedException.class, () -> old.get(ByteString.copyFromUtf8("k1")));
-        applier.tell(new Applier.Apply(List.copyOf(log.subList(60, 70))));
+        applier.tell(new Applier.Apply(List.copyOf(log.subList(60, 70)), false));
         applier.tell(new Applier.Install(snapshot));
         awaitApplied(100);
         assertEquals(hashKv(leader), hashKv(state));

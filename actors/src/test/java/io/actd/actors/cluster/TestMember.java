@@ -17,6 +17,7 @@ import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.bootstrap.ClusterInfoService;
+import io.actd.actors.dispatch.EventLoopSetup;
 import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -150,7 +151,9 @@ public final class TestMember {
                 metrics,
                 extensions);
         system = ActorSystem.create(
-                Member.create(config, parts, null, reports), "actd", BootstrapSetup.create(systemConfig));
+                Member.create(config, parts, null, reports),
+                "actd",
+                BootstrapSetup.create(systemConfig).and(new EventLoopSetup()));
         try {
             if (sockets != null) sockets.listen(config.self().getPeerURLsList(), request -> new CompletableFuture<>());
         } catch (IOException e) {

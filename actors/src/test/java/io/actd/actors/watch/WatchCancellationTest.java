@@ -125,19 +125,22 @@ class WatchCancellationTest {
     }
 
     @Test
-    void snapshotReportedAfterFirstWatch_changesNothing() { // spec W-31
+    void snapshotReportedAfterFirstStream_changesNothing() { // spec W-31
+        client.close();
+        fixture.awaitCounts(0, 0, 0);
         disk.release();
         fixture.holdBack();
         fixture.puts(3);
         long installed = fixture.store.revision();
         fixture.puts(2);
-        client.created(watch("k", "l"));
-        client.requestProgress();
-        assertEquals(6, client.next().getHeader().getRevision()); // the hub has read the store's revision
+        var first = fixture.open();
+        first.created(watch("k", "l"));
+        first.requestProgress();
+        assertEquals(6, first.next().getHeader().getRevision()); // the hub has read the store's revision
         fixture.restored(installed);
         fixture.publish();
         fixture.puts(1);
-        assertEquals(1, client.eventsUpTo(7).size());
+        assertEquals(1, first.eventsUpTo(7).size());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -36,9 +37,15 @@ final class WatchClient implements WatchResponseSink {
     private boolean reading = true;
     private @Nullable List<WatchResponse> unread;
     private final String name;
+    private final EventLoop eventLoop = new EventLoop(Runnable::run, () -> true);
 
     WatchClient(String name) {
         this.name = name;
+    }
+
+    @Override
+    public EventLoop eventLoop() {
+        return eventLoop;
     }
 
     @Override

@@ -58,6 +58,7 @@ final class WatchFixture implements AutoCloseable {
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
     final ManualTime time = ManualTime.get(kit.system());
     final Counts counts = new Counts();
+    final WatchActivity activity = new WatchActivity();
     final MvccStore store;
     final ActorRef<WatchHub.Command> hub;
     private final List<RevisionEvents> unpublished = new ArrayList<>();
@@ -93,7 +94,8 @@ final class WatchFixture implements AutoCloseable {
         store = MvccStore.load(backend, environment, 0, (key, lease) -> {});
         var source = new WatchSource(() -> store, WatchFixture::header, blocking, clock);
         hub = kit.spawn(
-                Supervision.restartOnFailure(WatchHub.create(source, settings, counts), new Failpoints()), "hub");
+                Supervision.restartOnFailure(WatchHub.create(source, settings, activity, counts), new Failpoints()),
+                "hub");
     }
 
     private static Disk noDisk() {
@@ -193,7 +195,7 @@ final class WatchFixture implements AutoCloseable {
     /** Publishes the writes that were held back, as one batch. */
     void publish() {
         publishing = true;
-        if (!unpublished.isEmpty()) hub.tell(new WatchHub.Published(List.copyOf(unpublished)));
+        if (activity.onApplied(unpublished)) hub.tell(new WatchHub.Published(List.copyOf(unpublished)));
         unpublished.clear();
     }
 

@@ -1,5 +1,6 @@
 package io.actd.grpc.transport;
 
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Caller;
@@ -20,9 +21,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
@@ -84,7 +83,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** Null on a Unix socket. */
     private final @Nullable InetSocketAddress address;
 
-    private final Executor eventLoop = this::runOnLoop;
+    final EventLoop eventLoop;
 
     /** The bytes that Netty's decoders buffer for an incomplete header block or frame. */
     private final MemoryBudgets.Reservation undecoded;
@@ -126,6 +125,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         this.port = port;
         this.channel = channel;
         this.client = channel.remoteAddress() instanceof InetSocketAddress remote ? remote : port.endpoint.address();
+        this.eventLoop = new EventLoop(channel.eventLoop(), channel.eventLoop()::inEventLoop);
         this.queues = port.queues(channel.eventLoop());
         var all = port.memory.forConnection().forClient(addressOf(channel), false);
         this.addressMemory = all;
@@ -333,21 +333,7 @@ final class ClientConnection extends ChannelDuplexHandler {
 
     /** Runs the task on the event loop; any thread may call this. False if the port has closed. */
     boolean execute(Runnable task) {
-        return execute(channel.eventLoop(), task);
-    }
-
-    /** Runs the task at once if this thread is the event loop, or if the port has closed. */
-    void runOnLoop(Runnable task) {
-        if (channel.eventLoop().inEventLoop() || !execute(task)) task.run();
-    }
-
-    static boolean execute(Executor loop, Runnable task) {
-        try {
-            loop.execute(task);
-            return true;
-        } catch (RejectedExecutionException closed) {
-            return false;
-        }
+        return eventLoop.offer(task);
     }
 
     Future<?> schedule(Runnable task, Duration delay) {

@@ -2,6 +2,7 @@ package io.actd.grpc.transport;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.peer.transport.EventLoops;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -16,21 +17,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoEventLoop;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -67,9 +61,6 @@ public final class ClientPort {
     /** Small, because {@link ClientConnection} can end a connection's turn only between two reads. */
     private static final int READ_BYTES = 16 << 10;
 
-    /** How long an event loop runs tasks, such as writes, before it reads again. Netty's default is a second. */
-    private static final long TASK_QUANTUM_MILLIS = 1;
-
     private static final int READS_PER_TURN = 64;
 
     /** Setting up a connection takes as long as many requests. */
@@ -104,20 +95,7 @@ public final class ClientPort {
     private final ConnectionLimit connectionLimit;
     private final Map<EventExecutor, LoopQueues> queues = new HashMap<>();
 
-    private final EventLoopGroup loops =
-            new MultiThreadIoEventLoopGroup(
-                    THREADS, new DefaultThreadFactory("actd-client-io", true), NioIoHandler.newFactory()) {
-                @Override
-                protected IoEventLoop newChild(Executor executor, IoHandlerFactory io, Object... unused) {
-                    return new SingleThreadIoEventLoop(
-                            this,
-                            executor,
-                            io,
-                            Integer.MAX_VALUE,
-                            RejectedExecutionHandlers.reject(),
-                            TASK_QUANTUM_MILLIS);
-                }
-            };
+    private final EventLoopGroup loops = EventLoops.create(THREADS, "actd-client-io");
     private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final CompletableFuture<Done> closed = new CompletableFuture<>();
     private final CompletableFuture<Done> clientsNotified = new CompletableFuture<>();

@@ -249,7 +249,7 @@ abstract class Exchange {
      * begun ends with its error instead of a reset.
      */
     private void onRefused(ClientType type) {
-        connection.runOnLoop(() -> {
+        connection.eventLoop.run(() -> {
             connection.moveClient(type);
             if ((type == ClientType.GRPC_JAVA || type == ClientType.JSON) && !sender.isStreamed()) refuse();
         });
@@ -257,7 +257,7 @@ abstract class Exchange {
 
     private void respondLater(HttpResponse response) {
         lifetime.releaseAdmitted();
-        connection.runOnLoop(() -> {
+        connection.eventLoop.run(() -> {
             pending = false;
             addUnhandled(-1);
             respond(response);

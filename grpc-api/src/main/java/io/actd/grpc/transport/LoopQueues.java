@@ -1,6 +1,7 @@
 package io.actd.grpc.transport;
 
 import com.typesafe.config.Config;
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.actors.queue.FairQueue;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -48,7 +49,7 @@ final class LoopQueues {
     LoopQueues(EventExecutor loop, MemoryBudgets.Pool requestMemory, BooleanSupplier memoryIsScarce, Config config) {
         this.loop = loop;
         this.memoryIsScarce = memoryIsScarce;
-        Executor unlessClosed = task -> ClientConnection.execute(loop, task);
+        Executor unlessClosed = new EventLoop(loop, loop::inEventLoop)::offer;
         this.incomplete = new MemoryQueue(requestMemory, config, unlessClosed, Clock.system());
         this.complete = new MemoryQueue(requestMemory, config, unlessClosed, Clock.system());
     }

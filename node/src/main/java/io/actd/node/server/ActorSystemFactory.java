@@ -2,6 +2,7 @@ package io.actd.node.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.actd.actors.dispatch.EventLoopSetup;
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.actors.peer.pekkocluster.PekkoConfig;
 import io.actd.extensions.Url;
@@ -107,6 +108,7 @@ record ActorSystemFactory(
 
     private ActorSystemSetup setup(Config peers) {
         var setup = bootstrap(host.overrides().withFallback(peers), host)
+                .withSetup(new EventLoopSetup())
                 .withSetup(SSLEngineProviderSetup.create(system -> tls.forArtery()));
         return config.urls().management().isEmpty()
                 ? setup

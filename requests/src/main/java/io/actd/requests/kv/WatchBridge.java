@@ -1,5 +1,7 @@
 package io.actd.requests.kv;
 
+import io.actd.actors.dispatch.EventLoop;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.watch.DeferredWatchResponse;
 import io.actd.actors.watch.OutgoingResponse;
 import io.actd.actors.watch.WatchHub;
@@ -51,7 +53,11 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
     /** Heap of a watch in its stream and in the hub, without its keys. */
     private static final long WATCH_BYTES = 640;
 
+    /** A larger batch is encoded on a pool, because the actor may run on an event loop. */
+    private static final int MAX_ENCODED_BY_ACTOR_BYTES = 64 << 10;
+
     private final Call call;
+    private final Executor encoder;
     private final Client client;
     private final boolean resumable;
     private final Function<List<ResponseBody>, CompletableFuture<Void>> writer;
@@ -65,6 +71,7 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
     WatchBridge(Call call, boolean resumable, Function<List<ResponseBody>, CompletableFuture<Void>> writer) {
         this.writer = writer;
         this.call = call;
+        this.encoder = call.processor().system().dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
         this.resumable = resumable;
         this.client = call.client();
     }
@@ -143,14 +150,19 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
         @Override
         public void send(List<OutgoingResponse> responses) {
             var bodies = new ArrayList<ResponseBody>(responses.size());
+            long bytes = 0;
             for (var response : responses) {
+                bytes += response.sizeBytes();
                 bodies.add(
                         switch (response) {
                             case OutgoingResponse.InMemory inMemory -> new EventsBody(inMemory);
                             case DeferredWatchResponse deferred -> new StoredEvents(deferred, call);
                         });
             }
-            writer.apply(bodies).whenComplete((written, failure) -> {
+            var sent = bytes <= MAX_ENCODED_BY_ACTOR_BYTES
+                    ? writer.apply(bodies)
+                    : CompletableFuture.completedFuture(bodies).thenComposeAsync(writer, encoder);
+            sent.whenComplete((written, failure) -> {
                 if (failure == null) opened.thenAccept(ref -> ref.tell(new WatchStream.Delivered()));
                 else onFailed.invoke(failure);
             });
@@ -209,6 +221,11 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
         @Override
         public Optional<Executor> executor() {
             return Optional.of(call.executor(Operation.Work.CHUNK));
+        }
+
+        @Override
+        public @Nullable EventLoop eventLoop() {
+            return call.caller().origin().eventLoop();
         }
 
         // From the stage's thread.

@@ -72,11 +72,13 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Completes the handshake if it is still pending. Ordered before the caller's later writes. */
     void accept() {
-        if (isOpen()) {
-            channel.eventLoop().execute(() -> {
-                if (response != null) channel.writeAndFlush(response);
-                response = null;
-            });
+        if (!isOpen()) return;
+        if (!channel.eventLoop().inEventLoop()) {
+            channel.eventLoop().execute(this::accept);
+        } else if (response != null) {
+            // Not as a task, which a write from the event loop would overtake.
+            channel.writeAndFlush(response);
+            response = null;
         }
     }
 

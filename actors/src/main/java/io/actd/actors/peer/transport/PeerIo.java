@@ -6,10 +6,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
@@ -37,9 +35,8 @@ final class PeerIo implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
     private static final int MAX_ERROR_CHARS = 300;
 
-    /** Runs all peer connections, and never blocks. */
-    final EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("actd-peer-io", true), NioIoHandler.newFactory());
+    /** Runs all peer connections and Raft's dispatcher, and never blocks. */
+    final EventLoopGroup eventLoop = EventLoops.create(1, "actd-peer-io");
 
     /** Closed first, so that no connection is accepted while the event loop stops. */
     final ChannelGroup listeners = new DefaultChannelGroup(eventLoop.next());

@@ -1,6 +1,8 @@
 package io.actd.actors.peer.transport;
 
 import io.actd.actors.api.Ask;
+import io.actd.actors.dispatch.EventLoop;
+import io.actd.actors.dispatch.EventLoopSetup;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
@@ -44,6 +46,8 @@ final class TcpTransport implements PeerTransport {
 
     /** Connections from unknown member IDs, two for each of 32 members; a further one closes the oldest. */
     static final int MAX_UNKNOWN = 64;
+
+    private static final String DISPATCHER = "actd.raft-dispatcher";
 
     private record Actors(ActorRef<Peer.Command> actor, PeerChannel stream, PeerChannel pipeline) {}
 
@@ -150,7 +154,7 @@ final class TcpTransport implements PeerTransport {
         var actor = system.systemActorOf(
                 Supervision.restartOnFailure(behavior, context.environment().failpoints()),
                 name + "-" + ++spawned,
-                props.withDispatcherFromConfig("actd.raft-dispatcher"));
+                props.withDispatcherFromConfig(DISPATCHER));
         context.listener().onActorStarted(actor);
         return actor;
     }
@@ -158,6 +162,10 @@ final class TcpTransport implements PeerTransport {
     private void spawn(PeerAddress member) {
         long id = member.memberId();
         if (stopped || id == hello.getMemberId()) return;
+        // Not before the first peer, because a single member has no thread switch to save.
+        var thread = dialer.io().eventLoop.next();
+        var loop = new EventLoop(thread, thread::inEventLoop);
+        EventLoopSetup.of(system.classicSystem().settings()).assign(DISPATCHER, () -> loop);
         var config = system.settings().config();
         var stream = new PeerChannel(id, "stream", config, context, this);
         var pipeline = new PeerChannel(id, "pipeline", config, context, this);
@@ -194,7 +202,11 @@ final class TcpTransport implements PeerTransport {
         var response = HandshakeResponse.newBuilder().setResponder(hello).build();
         var connection = PeerConnection.of(channel, request.getSender(), request.getType(), response, context);
         accepted.add(connection);
-        connection.onClosed(() -> accepted.remove(connection));
+        connection.onClosed(() -> {
+            synchronized (this) {
+                accepted.remove(connection);
+            }
+        });
         var peer = peers.get(request.getSender().getMemberId());
         if (peer != null) {
             peer.actor().tell(new Peer.Accepted(connection));

@@ -3,6 +3,7 @@ package io.actd.actors.peer.transport;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.api.LogMemory;
+import io.actd.actors.dispatch.EventLoopSetup;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerListener;
@@ -36,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -106,7 +108,9 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
                     return Behaviors.empty();
                 }),
                 "actd",
-                FAST.withFallback(PekkoConfig.withoutCluster()).withFallback(ConfigFactory.load()));
+                BootstrapSetup.create(
+                                FAST.withFallback(PekkoConfig.withoutCluster()).withFallback(ConfigFactory.load()))
+                        .and(new EventLoopSetup()));
         transport = opened.join();
         try {
             network.listen(List.of(url), request -> new CompletableFuture<>());
@@ -157,6 +161,13 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
 
     void setPeer(long memberId, String... urls) {
         transport.members(List.of(address(), new PeerAddress(memberId, List.of(urls))));
+    }
+
+    /** Returns the name of the thread on which Raft's dispatcher runs a task. */
+    String raftThread() {
+        var dispatcher = system.classicSystem().dispatchers().lookup("actd.raft-dispatcher");
+        return CompletableFuture.supplyAsync(() -> Thread.currentThread().getName(), dispatcher)
+                .join();
     }
 
     PeerAddress address() {

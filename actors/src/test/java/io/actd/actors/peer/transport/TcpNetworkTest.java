@@ -84,6 +84,13 @@ class TcpNetworkTest {
     }
 
     @Test
+    void firstPeer_movesRaftToTheEventLoop() {
+        assertTrue(one.raftThread().contains("raft-dispatcher"));
+        TcpMember.introduceAll(one, two);
+        assertTrue(one.raftThread().contains("peer-io"));
+    }
+
+    @Test
     void onlyOneSideCanDial_messagesFlowBothWays() throws Exception {
         var proxy = connectThroughProxy();
         one.lost.clear();
