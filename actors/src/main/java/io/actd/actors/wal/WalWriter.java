@@ -2,24 +2,24 @@ package io.actd.actors.wal;
 
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalJournal;
-import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.japi.pf.UnitPFBuilder;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.SnapshotSelectionCriteria;
-import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
-import org.apache.pekko.persistence.typed.javadsl.EventHandler;
-import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
-import org.apache.pekko.persistence.typed.javadsl.Recovery;
-import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.apache.pekko.persistence.typed.scaladsl.Effect;
+import org.apache.pekko.persistence.typed.scaladsl.EventSourcedBehavior;
+import org.apache.pekko.persistence.typed.scaladsl.Recovery;
+import scala.Tuple2;
+import scala.runtime.BoxedUnit;
 
 /**
  * Makes WAL records durable, one batch at a time and with one sync per batch.
@@ -27,7 +27,7 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * <p>Only the {@code RaftNode} sends to it, one {@link Append} at a time, so nothing queues here. If a batch cannot be
  * written, this actor and the member stop, because the disk's content is unknown after a failed sync.
  */
-public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalBatch, WalWriter.Replay> {
+public final class WalWriter {
     /**
      * Makes this batch durable.
      *
@@ -44,60 +44,36 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
     /** The batch with this id is durable. */
     public record Persisted(long batchId) implements Event {}
 
-    private final ActorRef<Event> owner;
-
-    private WalWriter(ActorRef<Event> owner) {
-        super(PersistenceId.ofUniqueId(WalJournal.PERSISTENCE_ID));
-        this.owner = owner;
-    }
+    private WalWriter() {}
 
     /** Creates the writer, which replays the WAL and then sends {@link Recovered} to {@code owner}. */
+    @SuppressWarnings("unchecked") // Java cannot see that this Scala trait extends Behavior
     public static Behavior<Append> create(ActorRef<Event> owner) {
-        return Behaviors.setup(context -> new WalWriter(owner));
+        var onRecovered = new UnitPFBuilder<Tuple2<Replay, Signal>>()
+                .match(
+                        Tuple2.class,
+                        signal -> signal._2() instanceof RecoveryCompleted,
+                        signal -> owner.tell(((Replay) signal._1()).finish()));
+        return Behaviors.setup(context -> (Behavior<Append>) EventSourcedBehavior.<Append, WalBatch, Replay>apply(
+                        PersistenceId.ofUniqueId(WalJournal.PERSISTENCE_ID),
+                        new Replay(),
+                        (replay, append) -> persist(append, owner),
+                        Replay::add)
+                .receiveSignal(onRecovered.build())
+                .withJournalPluginId(WalJournal.PLUGIN_ID)
+                // The store replaces Pekko's snapshots; only the journal has to be replayed.
+                .withSnapshotPluginId("pekko.persistence.no-snapshot-store")
+                .withRecovery(Recovery.withSnapshotSelectionCriteria(SnapshotSelectionCriteria.none()))
+                .withStashCapacity(8)
+                // Publishing would wake a thread for each batch. Only Pekko's Scala API can turn it off.
+                .withEventPublishing(false));
     }
 
-    @Override
-    public String journalPluginId() {
-        return WalJournal.PLUGIN_ID;
-    }
-
-    @Override
-    public String snapshotPluginId() {
-        return "pekko.persistence.no-snapshot-store";
-    }
-
-    @Override
-    public Recovery recovery() {
-        // The store replaces Pekko's snapshots; only the journal has to be replayed.
-        return Recovery.withSnapshotSelectionCriteria(SnapshotSelectionCriteria.none());
-    }
-
-    @Override
-    public Replay emptyState() {
-        return new Replay();
-    }
-
-    @Override
-    public CommandHandler<Append, WalBatch, Replay> commandHandler() {
-        return (replay, append) ->
-                Effect().persist(append.batch()).thenRun(state -> owner.tell(new Persisted(append.batchId())));
-    }
-
-    @Override
-    public EventHandler<Replay, WalBatch> eventHandler() {
-        return (replay, batch) -> replay.add(batch);
-    }
-
-    @Override
-    public SignalHandler<Replay> signalHandler() {
-        return newSignalHandlerBuilder()
-                .onSignal(RecoveryCompleted.instance(), replay -> owner.tell(replay.finish()))
-                .build();
-    }
-
-    @Override
-    public Optional<Integer> stashCapacity() {
-        return Optional.of(8);
+    private static Effect<WalBatch, Replay> persist(Append append, ActorRef<Event> owner) {
+        return Effect.<WalBatch, Replay>persist(append.batch()).thenRun(replay -> {
+            owner.tell(new Persisted(append.batchId()));
+            return BoxedUnit.UNIT;
+        });
     }
 
     /** Collects the log during replay. Holds nothing afterwards, because the Raft core keeps the log in memory. */
