@@ -204,7 +204,8 @@ class CallStepsTest extends ProcessorFixture {
         call(put("k"));
         var request = new Request(get("k"));
         request.eventLoop = task -> fail("a large response would delay other connections");
-        var body = awaitResult(processor.serve(RpcMethods.RANGE, get("k").build(), request.caller(), same -> same));
+        var read = get("k").setSerializable(true).build(); // a linearizable one would continue on the loop
+        var body = awaitResult(processor.serve(RpcMethods.RANGE, read, request.caller(), same -> same));
         assertEquals(0, usedBytes(Budget.REQUESTS));
         assertEquals(body.sizeBytes(), usedBytes(Budget.REPLIES));
         body.close();

@@ -4,6 +4,7 @@ import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
@@ -39,6 +40,7 @@ class ActorFailureTest {
             ok(member.grant(7, 60));
             TestCluster.await("failures", () -> {
                 ok(member.put("k", "before"));
+                member.api().watchHub().tell(new WatchHub.Compacted()); // it gets no events without a stream
                 // An idle forwarder gets no messages. The request is lost if an actor fails on it.
                 var unused = member.keepAliveLater(7);
                 return failures.get() > FAILURES;
@@ -98,6 +100,7 @@ class ActorFailureTest {
 
             now.set(true);
             cluster.member(2).put("k", "meanwhile"); // gives all members work; the failing member may be the leader
+            api.watchHub().tell(new WatchHub.Compacted()); // and the hub, which has no stream
             api.forward(
                     LeaseKeepAliveRequest.newBuilder().setID(7),
                     outcome -> {}); // and the forwarder, which has no part in a Put

@@ -31,7 +31,7 @@ class WatchThreadTest {
         var flags = MemberFlags.of("m1", dir.resolve("m1"), "http://127.0.0.1:0", peer, "m1=" + peer);
         var node = Node.start(NodeConfig.parse(flags), new Failpoints(), (exit, reason) -> {});
         try (var loop = Executors.newSingleThreadExecutor(
-                        Thread.ofPlatform().name("loop").factory())) {
+                Thread.ofPlatform().name("loop").factory())) {
             var opened = new CompletableFuture<ActorRef<WatchStream.Command>>();
             node.member().watchHub().tell(new WatchHub.Open(new Sink(new EventLoop(loop, () -> false)), opened));
             var stream = opened.get(1, TimeUnit.MINUTES);

@@ -57,7 +57,7 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
     private static final int MAX_ENCODED_BY_ACTOR_BYTES = 64 << 10;
 
     private final Call call;
-    private final Executor encoder;
+    private final Executor pool;
     private final Client client;
     private final boolean resumable;
     private final Function<List<ResponseBody>, CompletableFuture<Void>> writer;
@@ -71,7 +71,7 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
     WatchBridge(Call call, boolean resumable, Function<List<ResponseBody>, CompletableFuture<Void>> writer) {
         this.writer = writer;
         this.call = call;
-        this.encoder = call.processor().system().dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
+        this.pool = call.processor().system().dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
         this.resumable = resumable;
         this.client = call.client();
     }
@@ -134,7 +134,8 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
             }
             opened.thenAccept(onOpened::invoke);
             if (resumable) {
-                call.drainBeforeFailure(end -> opened.thenAccept(ref -> ref.tell(new WatchStream.Drain(end))));
+                call.drainBeforeFailure(
+                        end -> opened.thenAccept(ref -> ref.tell(new WatchStream.Drain(() -> pool.execute(end)))));
             }
             call.member().watchHub().tell(new WatchHub.Open(this, opened));
         }
@@ -161,7 +162,7 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
             }
             var sent = bytes <= MAX_ENCODED_BY_ACTOR_BYTES
                     ? writer.apply(bodies)
-                    : CompletableFuture.completedFuture(bodies).thenComposeAsync(writer, encoder);
+                    : CompletableFuture.completedFuture(bodies).thenComposeAsync(writer, pool);
             sent.whenComplete((written, failure) -> {
                 if (failure == null) opened.thenAccept(ref -> ref.tell(new WatchStream.Delivered()));
                 else onFailed.invoke(failure);
