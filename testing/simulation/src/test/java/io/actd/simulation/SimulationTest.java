@@ -80,10 +80,10 @@ class SimulationTest {
 
     @Test
     void firstSeeds_violateNoInvariant() {
-        var summary = run(seeds(1, 6), false);
+        var summary = run(seeds(1, 9), false);
 
         assertNoneFailed(summary);
-        assertEquals(6, summary.seeds());
+        assertEquals(9, summary.seeds());
         for (var event : List.of(
                 CoverageEvent.CALL_SHED,
                 CoverageEvent.CALL_QUEUED,
