@@ -29,7 +29,7 @@ final class RealProcesses {
     /** All tests of all modules except {@code multi-jvm-tests}, whose fault tests would take hours at this scale. */
     private static final String FULL_TESTS = """
             mvn -B -pl '!multi-jvm-tests' verify -Dexcluded.tags=nothing -Dactd.windows=10000 \
-            -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dsimulation.part=1 -Dfaults.scale=8 -Djoin.rounds=50""";
+            -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dfaults.scale=8 -Djoin.rounds=50""";
 
     /** The Pekko plugins again, with the newest Pekko and against etcd. */
     private static final String PLUGIN_TESTS = """

@@ -29,8 +29,8 @@ class ScenariosTest {
     private static final Pattern ROW = Pattern.compile("^\\| ((?:[A-Z]\\d+(?:, )?)+)[ (]", Pattern.MULTILINE);
     private static final Pattern NOT_SIMULATED = Pattern.compile("^- ((?:[A-Z]\\d+(?:, )?)+): ", Pattern.MULTILINE);
 
-    /** Every twentieth scenario is run; {@code testing/soak} runs them all. */
-    private static final int PART = Integer.getInteger("simulation.part", 20);
+    /** Every twentieth scenario runs in each build of CI, and the others in one slice. */
+    private static final int PART = 20;
 
     static List<String> simulated() {
         var names = Scenarios.names();
@@ -38,6 +38,17 @@ class ScenariosTest {
                 .filter(i -> i % PART == 0)
                 .mapToObj(names::get)
                 .toList();
+    }
+
+    static List<String> others() {
+        return Scenarios.names().stream().filter(name -> !simulated().contains(name)).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("others")
+    @Tag("rotating")
+    void otherScenario_meetsRequirementsWithoutViolations(String name) {
+        scenario_meetsRequirementsWithoutViolations(name);
     }
 
     @ParameterizedTest
