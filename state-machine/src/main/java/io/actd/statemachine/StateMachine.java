@@ -150,7 +150,7 @@ public final class StateMachine implements AutoCloseable {
     public LoadedStore load(BufferedBackend other) {
         try {
             var loaded = AppliedState.load(other, environment, options, headers);
-            // Received files may have garbage, for which the first write through this member would raise NOSPACE.
+            // A resumed transfer leaves garbage, for which the first write through this member would raise NOSPACE.
             boolean nearQuota = options.quotaBytes() > 0 && other.sizeBytes() > options.quotaBytes() / 10 * 9;
             if (nearQuota && loaded.store.space().isFragmented(true)) {
                 loaded.store.space().defragment(true, nanos -> {});

@@ -120,12 +120,10 @@ class InstalledStoreTest {
 
     private StateMachine.LoadedStore received(StoreDirectories stores, StateMachine behind, SnapshotEncoder snapshot) {
         try (var restorer = stores.newRestorer(StateMachineFixture.CLUSTER_ID, snapshot.metadata())) {
-            var request = restorer.blobFileRequest(Long.MAX_VALUE);
             SnapshotEncoder.Chunk chunk;
             do {
                 chunk = snapshot.next();
                 restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
-                snapshot.sendBlobFiles(request);
             } while (!chunk.last());
         }
         var backend = stores.open(stores.takePending()).backend();

@@ -1,5 +1,6 @@
 package io.actd.actors.snapshot;
 
+import com.google.protobuf.ByteString;
 import io.actd.actors.applier.ReceivedSnapshot;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
@@ -8,7 +9,6 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter;
 import io.actd.protocol.ByteSizes;
-import io.actd.protocol.peer.PeerProto.BlobFileRequest;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.protocol.peer.PeerProto.SnapshotAck;
 import io.actd.raft.SnapshotMetadata;
@@ -73,7 +73,6 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
             long transferId,
             SnapshotMetadata metadata,
             SnapshotRestorer restorer,
-            @Nullable BlobFileRequest blobFiles,
             ProgressReporter progress,
             long startNanos) {
         boolean contains(SnapshotChunk chunk) {
@@ -196,16 +195,10 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
                 ProgressReporter.Unit.BYTES,
                 first.totalBytes(),
                 line -> log(Level.INFO, metadata, line));
-        // Garbage may at most double the transfer, and take half of the space that the store leaves.
-        long leftBytes = dependencies.room().measure().spareBytes() - first.totalBytes() - overheadBytes;
-        var blobFiles = restorer.blobFileRequest(Math.max(0, Math.min(leftBytes / 2, first.totalBytes())));
-        current =
-                new IncomingSnapshot(first.from(), first.transferId(), metadata, restorer, blobFiles, progress, now());
+        current = new IncomingSnapshot(first.from(), first.transferId(), metadata, restorer, progress, now());
         nextSeq = 0;
         log(Level.INFO, metadata, "receiving database snapshot");
-        if (blobFiles != null && blobFiles.getKeptCount() > 0) {
-            log(Level.INFO, metadata, "resuming an interrupted snapshot transfer");
-        }
+        if (restorer.resumeAfter() != null) log(Level.INFO, metadata, "resuming an interrupted snapshot transfer");
         accept(current, first);
     }
 
@@ -213,11 +206,10 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
         lastChunkNanos = now();
         long spareBytes = dependencies.room().measure().spareBytes();
         if (spareBytes < 0) {
-            long garbageBytes = transfer.restorer.garbageBytes(); // the next transfer can do without them
             interrupt();
             deletePendingUpTo(Long.MAX_VALUE);
             long freedBytes = dependencies.room().measure().spareBytes() - spareBytes;
-            overheadBytes = Math.max(0, freedBytes - garbageBytes - arrived.totalBytes());
+            overheadBytes = Math.max(0, freedBytes - arrived.totalBytes());
             awaitRoom(arrived);
             return;
         }
@@ -299,10 +291,8 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
                 .setComplete(finished)
                 .setError(failure)
                 .setAcceptsCheckpoint(true);
-        // The sender sends no second chunk before it has this acknowledgement.
-        if (nextSeq == 1 && current != null && current.contains(chunk) && current.blobFiles != null) {
-            ack.setBlobFiles(current.blobFiles);
-        }
+        var kept = current != null && current.contains(chunk) ? current.restorer.resumeAfter() : null;
+        if (kept != null) ack.setResumeAfter(ByteString.copyFrom(kept));
         var envelope = Envelope.newBuilder().setSnapshotAck(ack);
         dependencies.peers().send(new PeerMessage.Protobuf(chunk.to(), chunk.from(), envelope));
     }

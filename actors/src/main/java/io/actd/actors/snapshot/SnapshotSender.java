@@ -204,7 +204,9 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         lastAckNanos = now();
         // The receiver requests chunks that it has already acknowledged, so it has restarted.
         if (ack.getNextSeq() == 0 && nextSeq > inFlight.size() + lost.size()) return fail("receiver restarted");
-        if (ack.hasBlobFiles()) encoder.sendBlobFiles(ack.getBlobFiles());
+        if (!ack.getResumeAfter().isEmpty()) {
+            encoder.resumeAfter(ack.getResumeAfter().toByteArray());
+        }
         for (var chunks : List.of(inFlight, lost)) {
             while (!chunks.isEmpty() && chunks.getFirst().seq() < ack.getNextSeq()) {
                 chunks.removeFirst();

@@ -15,9 +15,11 @@ import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.buffer.BufferedBackend;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.PausableClock;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -28,7 +30,6 @@ import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
-import io.actd.statemachine.snapshot.MemoryBackendFactory;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,7 +37,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -67,12 +70,29 @@ final class SnapshotTransferFixture implements AutoCloseable {
         }
     }
 
+    private static final class MemoryBackends implements BackendFactory {
+        private final Map<Path, MemoryBackend> all = new ConcurrentHashMap<>();
+
+        @Override
+        public Backend open(Path directory, Environment environment) {
+            var backend = all.computeIfAbsent(directory, path -> new MemoryBackend());
+            backend.reopen();
+            return backend;
+        }
+
+        @Override
+        public void delete(Path directory, Environment environment) throws IOException {
+            all.remove(directory);
+            environment.disk().delete(directory);
+        }
+    }
+
     final ActorTestKit kit = ActorTestKit.create();
     final SimulatedDisk disk = new SimulatedDisk();
     private final PausableClock clock = new PausableClock();
     final Environment environment = new Environment(clock, disk, new SplittableRandom(1), new Failpoints());
-    final StoreDirectories stores = new StoreDirectories(new MemoryBackendFactory(), environment, SNAP);
-    final StateMachine leader = state(new MemoryBackendFactory().open(Path.of("/leader"), environment));
+    final StoreDirectories stores = new StoreDirectories(new MemoryBackends(), environment, SNAP);
+    final StateMachine leader = state(new MemoryBackend());
     final StateMachine follower;
 
     /** The follower's free space above its reserve. */

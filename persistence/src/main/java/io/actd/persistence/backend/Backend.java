@@ -45,9 +45,12 @@ public interface Backend extends AutoCloseable {
      */
     void write(WriteBatch batch, boolean sync);
 
-    /** Returns the blob files, or null if this backend keeps no values in files. */
-    default @Nullable BlobDirectory blobs() {
-        return null;
+    /**
+     * Adds a put to bucket {@code key} to a batch for the next {@link #write}. A large value may go to its file at
+     * once, instead of to the heap.
+     */
+    default void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        batch.put(Bucket.KEY, key, RecordCodec.copyOf(value));
     }
 
     /**
@@ -155,11 +158,6 @@ public interface Backend extends AutoCloseable {
         /** Like {@link Backend#scan}, as of the creation of the view. */
         Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to);
 
-        /** Like {@link Backend#blobs}. The files to which this view points can be read until it is closed. */
-        default @Nullable BlobDirectory blobFiles() {
-            return null;
-        }
-
         /** Like {@link Backend#get}, as of the creation of the view. */
         default byte @Nullable [] get(Bucket bucket, byte[] key) {
             try (var records = scan(bucket, key, null)) {
@@ -191,9 +189,9 @@ public interface Backend extends AutoCloseable {
          */
         byte[] value();
 
-        /** Returns the location of the current value, or null unless it is in a blob file. */
-        default @Nullable BlobPointer pointer() {
-            return null;
+        /** Like {@link #value}, but the bytes are valid only until the cursor moves, so they need not be copied. */
+        default ByteBuffer valueBuffer() {
+            return ByteBuffer.wrap(value());
         }
 
         /** Returns the {@link Checksum#digest} of the value. A backend that stores it does not read the value. */

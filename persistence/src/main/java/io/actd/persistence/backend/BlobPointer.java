@@ -39,18 +39,6 @@ public record BlobPointer(long file, int offset, int length, int crc) {
                 .array();
     }
 
-    /** Returns the offset after the value. */
-    public long end() {
-        return (long) offset + length;
-    }
-
-    /** Returns whether a part of the file, which begins at this offset in it, has the whole value with its checksum. */
-    public boolean isIntactIn(ByteBuffer part, long partOffset) {
-        return offset >= partOffset
-                && end() <= partOffset + part.remaining()
-                && Checksum.of(part.slice(part.position() + (int) (offset - partOffset), length)) == crc;
-    }
-
     /** Describes a value that is in the database itself. */
     public static BlobPointer inline(byte[] value) {
         return new BlobPointer(NO_FILE, 0, value.length, Checksum.of(value));

@@ -10,21 +10,16 @@ public final class WriteBatch {
      * One put or deletion. Never compared, so array components are harmless.
      *
      * @param value null for a deletion
-     * @param isPointer whether the value is an encoded {@link BlobPointer}
+     * @param prepared whether {@link Backend#prepare} has replaced the value with what the database stores
      */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Mutation(Bucket bucket, byte[] key, byte @Nullable [] value, boolean isPointer) {}
+    public record Mutation(Bucket bucket, byte[] key, byte @Nullable [] value, boolean prepared) {}
 
     private final List<Mutation> mutations = new ArrayList<>();
 
     /** Appends a put. The arrays are retained, not copied. */
     public void put(Bucket bucket, byte[] key, byte[] value) {
         mutations.add(new Mutation(bucket, key, value, false));
-    }
-
-    /** Appends a put to bucket {@code key} whose value the caller writes to the {@link Backend#blobs blob files}. */
-    public void putPointer(byte[] key, BlobPointer pointer) {
-        mutations.add(new Mutation(Bucket.KEY, key, pointer.encode(), true));
     }
 
     /** Appends a deletion. The array is retained, not copied. */

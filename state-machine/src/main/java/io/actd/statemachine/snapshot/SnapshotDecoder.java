@@ -46,13 +46,13 @@ final class SnapshotDecoder {
     void add(ByteBuffer chunk) {
         int length = chunk.remaining() - SnapshotEncoder.CHECKSUM_BYTES;
         if (length <= 0) throw new CorruptSnapshotException("chunk of " + chunk.remaining() + " bytes");
-        append(chunk.slice(chunk.position(), length));
-        // The JDK would copy the chunk again for its checksum, because it is read-only.
-        crc.update(pending.array(), pending.limit() - length, length);
+        var content = chunk.slice(chunk.position(), length);
+        crc.update(content.duplicate());
         int stated = chunk.getInt(chunk.position() + length);
         if (stated != (int) crc.getValue()) {
             throw new CorruptSnapshotException("checksum mismatch after record " + recordCount);
         }
+        append(content);
         while (decodeNext()) {}
         if (finished && pending.hasRemaining()) throw new CorruptSnapshotException("bytes after the trailer");
     }

@@ -1,11 +1,9 @@
 package io.actd.statemachine.snapshot;
 
+import com.google.common.primitives.Longs;
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BlobPointer;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.Disk;
-import io.actd.protocol.peer.PeerProto.BlobFileRequest;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import io.actd.statemachine.StateView;
@@ -18,9 +16,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a snapshot of the store's last flush chunk by chunk, while the store stays in use. It holds two chunks and
- * one record in memory, and the backend retains the records of that flush until the encoder is closed. Blocking I/O;
- * not thread-safe.
+ * Encodes a snapshot of the store's last flush chunk by chunk, while the store stays in use. It holds one chunk and one
+ * record in memory, and the backend retains the records of that flush until the encoder is closed. Blocking I/O; not
+ * thread-safe.
  */
 public final class SnapshotEncoder implements AutoCloseable {
     public static final int CHUNK_BYTES = 256 << 10;
@@ -29,14 +27,19 @@ public final class SnapshotEncoder implements AutoCloseable {
     static final int RECORD_HEADER_BYTES = 1 + 2 * Integer.BYTES;
     static final byte TRAILER = 0;
 
-    // These take the place of the bucket in a record. The documentation of the package describes them.
-    static final byte CHECKPOINT = -2;
-    static final byte FILES = -3;
-    static final byte FILE_PART = -4;
-    static final byte POINTER = -5;
+    /**
+     * Takes the place of the bucket in a record that has the {@link Backend.Cursor#digest digest} of a revision instead
+     * of its value.
+     */
+    static final byte DIGEST = -1;
 
-    /** A chunk ends early once its pointers stand for this many chunks, so that each is verified in a short time. */
-    private static final int MAX_VERIFIED_CHUNKS = 16;
+    /** Takes the place of the bucket in a record whose value is the next part of the file of the index checkpoint. */
+    static final byte CHECKPOINT = -2;
+
+    /**
+     * A chunk ends early once its digests stand for this many chunks, so that each chunk is verified in a short time.
+     */
+    private static final int MAX_DIGESTED_CHUNKS = 16;
 
     static final int TRAILER_BYTES = 1 + Long.BYTES;
 
@@ -60,14 +63,10 @@ public final class SnapshotEncoder implements AutoCloseable {
 
     private long checkpointOffset;
     private int nextBucket;
-
-    /** Positioned at the first record that is not encoded yet; null between two buckets. */
     private Backend.@Nullable Cursor records;
-
     private long recordCount;
     private long recordBytes;
-    private @Nullable BlobFileEncoder blobs;
-    private boolean started;
+    private byte @Nullable [] resumeAfter;
     private boolean trailerEncoded;
 
     private SnapshotEncoder(Backend.View view, long incarnationId, int chunkBytes) {
@@ -116,15 +115,9 @@ public final class SnapshotEncoder implements AutoCloseable {
         return recordBytes;
     }
 
-    /**
-     * Sends the large values in their files. It has no effect once a record is encoded, so the first chunk has none.
-     * Blocking I/O.
-     */
-    public void sendBlobFiles(BlobFileRequest request) {
-        var files = view.blobFiles();
-        if (files != null && recordCount == 0) {
-            blobs = new BlobFileEncoder(view, files, request, chunkBytes, this::encodeRecord);
-        }
+    /** From now on, encodes the revisions up to this {@link SnapshotRestorer#resumeAfter key} without their values. */
+    public void resumeAfter(byte[] key) {
+        resumeAfter = key;
     }
 
     /**
@@ -136,8 +129,8 @@ public final class SnapshotEncoder implements AutoCloseable {
         var chunk = new byte[chunkBytes];
         int end = chunkBytes - CHECKSUM_BYTES;
         int at = 0;
-        long maxRecordBytes = started ? recordBytes + (long) MAX_VERIFIED_CHUNKS * chunkBytes : 0;
-        started = true;
+        long maxRecordBytes =
+                resumeAfter == null ? Long.MAX_VALUE : recordBytes + (long) MAX_DIGESTED_CHUNKS * chunkBytes;
         while (at < end && (!fragments.isEmpty() || recordBytes < maxRecordBytes) && hasFragment()) {
             var fragment = fragments.getFirst();
             int length = Math.min(end - at, fragment.remaining());
@@ -148,7 +141,7 @@ public final class SnapshotEncoder implements AutoCloseable {
         if (at == 0) throw new IllegalStateException("the snapshot has no more chunks");
         crc.update(chunk, 0, at);
         ByteBuffer.wrap(chunk).putInt(at, (int) crc.getValue());
-        boolean last = trailerEncoded && fragments.isEmpty();
+        boolean last = !hasFragment();
         return new Chunk(at == end ? chunk : Arrays.copyOf(chunk, at + CHECKSUM_BYTES), last);
     }
 
@@ -158,27 +151,32 @@ public final class SnapshotEncoder implements AutoCloseable {
     }
 
     private void encodeNext() {
-        boolean more = true;
-        if (records == null && nextBucket == BUCKETS.length) {
-            if (!encodeCheckpointPart()) encodeTrailer();
-        } else if (records == null) {
-            records = view.scan(BUCKETS[nextBucket++], new byte[0], null);
-            more = records.next();
-        } else if (blobs != null && BUCKETS[nextBucket - 1] == Bucket.KEY) {
-            more = blobs.step(records);
+        var current = records;
+        if (current == null) {
+            if (nextBucket < BUCKETS.length) records = view.scan(BUCKETS[nextBucket++], new byte[0], null);
+            else if (!encodeCheckpointPart()) encodeTrailer();
+        } else if (current.next()) {
+            encodeRecord(BUCKETS[nextBucket - 1], current);
         } else {
-            encodeRecord(BUCKETS[nextBucket - 1].number(), records.key(), ByteBuffer.wrap(records.value()));
-            more = records.next();
+            current.close();
+            records = null;
         }
-        if (more || records == null) return;
-        records.close();
-        records = null;
+    }
+
+    private void encodeRecord(Bucket bucket, Backend.Cursor record) {
+        var key = record.key();
+        if (bucket == Bucket.KEY && resumeAfter != null && Arrays.compareUnsigned(key, resumeAfter) <= 0) {
+            long digest = record.digest();
+            recordBytes += key.length + (digest >>> Integer.SIZE);
+            encodeRecord(DIGEST, key, ByteBuffer.wrap(Longs.toByteArray(digest)));
+        } else {
+            var value = record.valueBuffer();
+            recordBytes += (long) key.length + value.remaining();
+            encodeRecord(bucket.number(), key, value);
+        }
     }
 
     private void encodeRecord(byte type, byte[] key, ByteBuffer value) {
-        var pointer = type == POINTER ? BlobPointer.decode(RecordCodec.copyOf(value)) : null;
-        if (pointer != null) recordBytes += (long) key.length + pointer.length();
-        else if (type > 0) recordBytes += (long) key.length + value.remaining();
         var head = ByteBuffer.allocate(RECORD_HEADER_BYTES + key.length);
         head.put(type).putInt(key.length).putInt(value.remaining()).put(key);
         fragments.add(head.flip());

@@ -1,8 +1,9 @@
 package io.actd.statemachine.snapshot;
 
+import com.google.common.primitives.Longs;
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BlobDirectory;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.Checksum;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Disk;
@@ -10,106 +11,127 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.mvcc.checkpoint.IndexCheckpoint;
-import io.actd.protocol.peer.PeerProto.BlobFileRequest;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Set;
+import java.util.Arrays;
+import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a store from a snapshot that arrives in chunks. The consistent index is written last. A store without it is
- * incomplete and is never used.
+ * incomplete and is never used. Every batch is synced, so a crash leaves a store on which the next transfer can build.
  *
- * <p>The blob files of an interrupted transfer are reused if the sender has the same ones. All records are received
- * again, and every pointer is verified, so the result is always an exact copy of the sender's store.
+ * <p>That next transfer may carry a later snapshot, from another member. The revisions that both snapshots have are
+ * identical, but a compaction may have deleted some in between. The restorer therefore compares the revisions that it
+ * has kept with those of the snapshot. It deletes each one that the snapshot lacks, and fails if one is missing or
+ * differs. The result is always an exact copy of the sender's store.
  *
  * <p>Blocking I/O; not thread-safe.
  */
 public final class SnapshotRestorer implements AutoCloseable {
-    /** The size of a batch of records, and of the parts of files between two syncs, as a multiple of the chunk size. */
+    /** The size of a batch, as a multiple of the chunk size. An interruption loses at most one batch. */
     private static final int BATCH_CHUNKS = 16;
 
+    /**
+     * Large values do not stay on the heap, so a batch of revisions grows to this size, or to a sixteenth of what has
+     * arrived.
+     */
+    private static final int MAX_BATCH_CHUNKS = 128;
+
     private static final int MAX_BATCH_RECORDS = 30_000;
+    private static final byte[] FIRST = {};
 
     private final Backend backend;
-    private final @Nullable BlobDirectory files;
     private final Failpoints failpoints;
     private final SnapshotDecoder decoder;
     private final Disk disk;
+    private final byte @Nullable [] resumeAfter;
     private final WriteBatch completion = new WriteBatch();
     private WriteBatch batch = new WriteBatch();
-    private @Nullable BlobFileRestorer blobs;
+    private WriteBatch deletions = new WriteBatch();
+
+    /** The revisions from an earlier transfer that are not compared yet; null if there are none. */
+    private Backend.@Nullable Cursor kept;
+
     private int chunkBytes;
     private long batchBytes;
-    private long unsyncedFileBytes;
     private long recordBytes;
-    private boolean started;
     private boolean complete;
     private boolean backendTaken;
 
-    /** Takes ownership of a backend without records, which may have the blob files of an interrupted transfer. */
+    /** Takes ownership of a backend that is empty, or that only earlier restorers have written to. */
     SnapshotRestorer(Backend backend, Environment environment, long incarnationId, SnapshotMetadata metadata) {
         this.backend = backend;
-        this.files = backend.blobs();
         this.failpoints = environment.failpoints();
         this.decoder = new SnapshotDecoder(new SnapshotHeader(incarnationId, metadata), this::accept);
+        clear(Bucket.META); // first, because it has the consistent index
+        EnumSet.complementOf(EnumSet.of(Bucket.KEY, Bucket.META)).forEach(this::clear);
+        this.resumeAfter = newestRevision(backend);
         this.disk = environment.disk();
+        inCheckpointDirectory(disk::delete);
+        if (resumeAfter != null) kept = backend.scan(Bucket.KEY, FIRST, null);
+    }
+
+    private void clear(Bucket bucket) {
+        try (var records = backend.scan(bucket, FIRST, null)) {
+            while (records.next()) delete(bucket, records.key());
+        }
+        write();
+    }
+
+    private static byte @Nullable [] newestRevision(Backend backend) {
+        // The scan could outlast the sender's timeout, so it is left for the rare cases.
+        var target = backend.checkpointTarget();
+        if (target != null && backend.get(Bucket.KEY, target.lastKey()) != null) return target.lastKey();
+        byte[] newest = null;
+        try (var records = backend.scan(Bucket.KEY, FIRST, null)) {
+            while (records.next()) newest = records.key();
+        }
+        return newest;
     }
 
     /**
-     * Returns the argument for {@link SnapshotEncoder#sendBlobFiles}, or null if the backend keeps no values in files.
-     *
-     * @param maxGarbageBytes the space that deleted values may take in the received files
+     * Returns the key of the newest revision that an earlier transfer has left, or null if this one starts from
+     * nothing.
      */
-    public @Nullable BlobFileRequest blobFileRequest(long maxGarbageBytes) {
-        if (files == null) return null;
-        var request = BlobFileRequest.newBuilder().setMaxGarbageBytes(maxGarbageBytes);
-        for (var file : files.sizes().entrySet()) {
-            var kept = BlobFileEncoder.describe(files, file.getKey(), file.getValue());
-            if (kept != null) request.addKept(kept);
-        }
-        return request.build();
+    public byte @Nullable [] resumeAfter() {
+        return resumeAfter;
     }
 
-    /** Returns the size of the keys and values that were received or reused so far, in bytes. */
+    /** Returns the size of the keys and values that were received or compared so far, in bytes. */
     public long recordBytes() {
         return recordBytes;
     }
 
-    /** Estimates the bytes in the blob files that no record has needed so far. */
-    public long garbageBytes() {
-        long fileBytes = files == null ? 0 : files.sizes().values().stream().reduce(0L, Long::sum);
-        return Math.max(0, fileBytes - recordBytes);
+    private void accept(byte type, byte[] key, ByteBuffer value) {
+        var bucket = Bucket.ofNumber(type);
+        if (bucket != null) {
+            put(bucket, key, value);
+        } else if (type == SnapshotEncoder.DIGEST) {
+            compare(key, RecordCodec.copyOf(value));
+        } else if (type == SnapshotEncoder.CHECKPOINT) {
+            inCheckpointDirectory(directory -> appendToCheckpoint(directory, value));
+        } else {
+            throw new CorruptSnapshotException("unknown bucket " + type);
+        }
     }
 
-    private void accept(byte type, byte[] key, ByteBuffer value) {
-        if (!started && files != null) {
-            started = true;
-            if (type == SnapshotEncoder.FILES) {
-                blobs = new BlobFileRestorer(files, key, value);
-                return;
-            }
-            files.retain(Set.of(), 0);
+    private void put(Bucket bucket, byte[] key, ByteBuffer value) {
+        if (bucket == Bucket.KEY && kept != null && Arrays.compareUnsigned(key, resumeAfter) <= 0) {
+            compare(key, digest(RecordCodec.copyOf(value)));
+            return;
         }
-        if (type == SnapshotEncoder.POINTER && blobs != null) {
-            var pointer = blobs.addPointer(value);
-            batch.putPointer(key, pointer);
-            batchBytes += (long) key.length + value.remaining();
-            recordBytes += (long) key.length + pointer.length();
-        } else if (type == SnapshotEncoder.FILE_PART && blobs != null) {
-            blobs.addPart(key, value);
-            unsyncedFileBytes += value.remaining();
-        } else if (type == SnapshotEncoder.CHECKPOINT) {
-            var target = backend.checkpointTarget();
-            if (target != null) UncheckedIo.run(() -> appendToCheckpoint(target.directory(), value));
+        // The backend must not take the deletions for a part of the compaction that bucket meta records.
+        if (bucket != Bucket.KEY && !deletions.isEmpty()) write();
+        batchBytes += (long) key.length + value.remaining();
+        recordBytes += (long) key.length + value.remaining();
+        if (bucket == Bucket.KEY) {
+            backend.prepare(batch, key, value);
+            skipKeptTo(key);
         } else {
-            var bucket = Bucket.ofNumber(type);
-            if (bucket == null) throw new CorruptSnapshotException("unknown bucket " + type);
-            batchBytes += (long) key.length + value.remaining();
-            recordBytes += (long) key.length + value.remaining();
             (ConsistentIndex.isIndex(bucket, key) ? completion : batch).put(bucket, key, RecordCodec.copyOf(value));
         }
     }
@@ -124,11 +146,59 @@ public final class SnapshotRestorer implements AutoCloseable {
         }
     }
 
-    /** It syncs, because a store that cannot be opened after a crash is deleted with its blob files. */
+    private interface DirectoryAction {
+        void run(Path directory) throws IOException;
+    }
+
+    private void inCheckpointDirectory(DirectoryAction action) {
+        var target = backend.checkpointTarget();
+        if (target != null) UncheckedIo.run(() -> action.run(target.directory()));
+    }
+
+    private void compare(byte[] key, byte[] digest) {
+        var value = skipKeptTo(key);
+        if (value == null || !Arrays.equals(digest(value), digest)) {
+            throw new CorruptSnapshotException("the revisions from the interrupted transfer differ from the sender's");
+        }
+        recordBytes += (long) key.length + value.length;
+
+        if (Arrays.equals(key, resumeAfter)) closeKept();
+    }
+
+    private static byte[] digest(byte[] value) {
+        return Longs.toByteArray(Checksum.digest(value));
+    }
+
+    /**
+     * Deletes the kept revisions before this key. Returns the value of the one with this key, or null if there is none.
+     */
+    private byte @Nullable [] skipKeptTo(byte[] key) {
+        while (kept != null && kept.next()) {
+            int order = Arrays.compareUnsigned(kept.key(), key);
+            if (order >= 0) return order == 0 ? kept.value() : null;
+            delete(Bucket.KEY, kept.key());
+        }
+        closeKept();
+        return null;
+    }
+
+    private void closeKept() {
+        if (kept != null) kept.close();
+        kept = null;
+    }
+
+    private void delete(Bucket bucket, byte[] key) {
+        deletions.delete(bucket, key);
+        if (deletions.mutations().size() >= MAX_BATCH_RECORDS) write();
+    }
+
+    /** The puts come first, so that the newest revision is deleted only after a newer one is durable. */
     private void write() {
-        if (batch.isEmpty()) return;
-        backend.write(batch, true);
+        if (batch.isEmpty() && deletions.isEmpty()) return;
+        if (!batch.isEmpty()) backend.write(batch, true);
+        if (!deletions.isEmpty()) backend.write(deletions, true);
         batch = new WriteBatch();
+        deletions = new WriteBatch();
         batchBytes = 0;
         failpoints.hit("copy-after-batch");
     }
@@ -136,8 +206,8 @@ public final class SnapshotRestorer implements AutoCloseable {
     /**
      * Adds the next chunk. After the last one, the store is complete and durable.
      *
-     * @throws CorruptSnapshotException if the chunk is out of order or corrupt, or if it contradicts the kept files.
-     *     The restorer is then unusable, and its store should be deleted
+     * @throws CorruptSnapshotException if the chunk is out of order or corrupt, or if it contradicts the kept
+     *     revisions. The restorer is then unusable, and its store should be deleted
      */
     public void add(ByteBuffer chunk, boolean last) {
         if (complete) throw new CorruptSnapshotException("chunk after the last one");
@@ -147,21 +217,21 @@ public final class SnapshotRestorer implements AutoCloseable {
             throw new CorruptSnapshotException(
                     last ? "the snapshot is truncated" : "the trailer is not in the last chunk");
         }
-        long maxBytes = (long) BATCH_CHUNKS * chunkBytes;
-        if (last) {
-            complete();
-        } else if (batchBytes >= maxBytes || batch.mutations().size() >= MAX_BATCH_RECORDS) {
-            write();
-        } else if (files != null && unsyncedFileBytes >= maxBytes) {
-            files.startSync();
-            unsyncedFileBytes = 0;
-            failpoints.hit("copy-after-batch");
-        }
+        if (last) complete();
+        else if (isBatchFull()) write();
+    }
+
+    private boolean isBatchFull() {
+        boolean grows = !batch.isEmpty() && batch.mutations().getLast().bucket() == Bucket.KEY;
+        long chunks = grows ? Math.clamp(recordBytes / chunkBytes / 16, BATCH_CHUNKS, MAX_BATCH_CHUNKS) : BATCH_CHUNKS;
+        return batchBytes >= chunks * chunkBytes || batch.mutations().size() >= MAX_BATCH_RECORDS;
     }
 
     private void complete() {
-        if (blobs != null) blobs.requireVerified();
-        if (files != null) files.sync();
+        // The backend only accepts new revisions above all that it has ever had.
+        if (kept != null) {
+            throw new CorruptSnapshotException("the interrupted transfer had newer revisions than the sender");
+        }
         write();
         if (completion.isEmpty()) throw new CorruptSnapshotException("the snapshot has no consistent index");
 
@@ -185,7 +255,7 @@ public final class SnapshotRestorer implements AutoCloseable {
     /** Closes the backend, unless {@link #takeBackend} was called. */
     @Override
     public void close() {
-
+        closeKept();
         if (!backendTaken) backend.close();
     }
 }

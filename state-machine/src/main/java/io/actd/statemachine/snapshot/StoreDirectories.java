@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * when the WAL has its snapshot record.
  *
  * <p>At most one store is <i>pending</i>: it was received, in part or completely, and has not been {@link #takePending
- * taken} to be installed. The next transfer reuses its blob files, and the directory keeps its name.
+ * taken} to be installed. The next transfer continues in that store, and the directory keeps its name.
  *
  * <p>Thread-safe, as long as each store is handled by one thread.
  */
@@ -205,9 +205,8 @@ public final class StoreDirectories {
         // If a name were ahead of its store, a later snapshot could get the name of the store in use.
         if (pendingIndex != 0 && pendingIndex <= metadata.index()) {
             try {
-                backendFactory.deleteRecords(parent.resolve(nameOf(pendingIndex)), environment);
                 return openPending(incarnationId, metadata);
-            } catch (IOException | UncheckedIOException e) {
+            } catch (UncheckedIOException e) {
                 LOG.warn("failed to read store {}; receiving the whole snapshot again", nameOf(pendingIndex), e);
             }
         }

@@ -6,15 +6,9 @@
  *   chunk    = bytes crc:u32             CRC-32C of the stream so far, which also detects a missing chunk
  *   header   = "actdcopy" version:u8 incarnationId:u64 index:u64 term:u64 ids(voters) ids(learners)
  *   ids      = count:u32 id:u64*
- *   record   = type:i8 keyBytes:u32 valueBytes:u32 key value
+ *   record   = bucket:u8 keyBytes:u32 valueBytes:u32 key value      buckets and keys ascending
+ *            | 0xff:u8 keyBytes:u32 8:u32 key valueBytes:u32 crc:u32   a revision that the receiver already has
  *   trailer  = 0:u8 records:u64
- *
- *   type            key                      value
- *   a bucket        that of the record       that of the record; buckets and keys are ascending
- *   -2 CHECKPOINT   empty                    the next part of the checkpoint of the key index
- *   -3 FILES        the last file's number   the numbers of the kept files to reuse; only as the first record
- *   -4 FILE_PART    a file's number          the next bytes of that blob file
- *   -5 POINTER      that of a revision       its location, in the bytes so far or in the next part
  * </pre>
  *
  * <p>Numbers are big-endian. The checksum of the last chunk covers the whole snapshot. The leader reads it from a

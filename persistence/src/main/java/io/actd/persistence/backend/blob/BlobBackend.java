@@ -3,7 +3,6 @@ package io.actd.persistence.backend.blob;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Backend.BlobUsage;
 import io.actd.persistence.backend.BackendClosedException;
-import io.actd.persistence.backend.BlobDirectory;
 import io.actd.persistence.backend.BlobPointer;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.Checksum;
@@ -195,7 +194,7 @@ public final class BlobBackend implements Backend {
             for (var record : batch.mutations()) {
                 var value = record.value();
                 if (value == null
-                        || record.isPointer()
+                        || record.prepared()
                         || (value.length < sizes.minValueBytes && !BlobPointer.matches(value))) {
                     stored.mutations().add(record);
                 } else {
@@ -208,8 +207,13 @@ public final class BlobBackend implements Backend {
     }
 
     @Override
-    public BlobDirectory blobs() {
-        return files;
+    public void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        if (value.remaining() < sizes.minValueBytes) {
+            Backend.super.prepare(batch, key, value);
+        } else {
+            exclusively(
+                    () -> batch.mutations().add(new WriteBatch.Mutation(Bucket.KEY, key, writer.append(value), true)));
+        }
     }
 
     private void store(WriteBatch stored, boolean sync) {
@@ -282,10 +286,6 @@ public final class BlobBackend implements Backend {
     }
 
     private record BlobView(BlobBackend backend, View pointers, BlobFiles.Reader reader) implements View {
-        @Override
-        public BlobDirectory blobFiles() {
-            return backend.files;
-        }
 
         @Override
         public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
@@ -334,13 +334,15 @@ public final class BlobBackend implements Backend {
         }
 
         @Override
-        public @Nullable BlobPointer pointer() {
-            return BlobPointer.decode(pointers.value());
+        public ByteBuffer valueBuffer() {
+            var pointer = BlobPointer.decode(pointers.value());
+            var buffered = pointer == null ? null : reader.readAhead(pointer);
+            return buffered != null ? buffered : ByteBuffer.wrap(value());
         }
 
         @Override
         public long digest() {
-            var pointer = pointer();
+            var pointer = BlobPointer.decode(pointers.value());
             return pointer == null ? Checksum.digest(value()) : Checksum.digest(pointer.length(), pointer.crc());
         }
 

@@ -6,20 +6,15 @@ import com.google.common.io.Closer;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
-import io.actd.persistence.backend.BlobDirectory;
 import io.actd.persistence.backend.BlobPointer;
 import io.actd.persistence.backend.Checksum;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.Disk;
-import io.actd.persistence.environment.UncheckedIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -39,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * The blob files of a store. Each is a concatenation of values, and is never written again once its writer has left it.
  * Thread-safe.
  */
-final class BlobFiles implements BlobDirectory, AutoCloseable {
+final class BlobFiles implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BlobFiles.class);
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})\\.blob");
 
@@ -70,10 +65,6 @@ final class BlobFiles implements BlobDirectory, AutoCloseable {
     private final SortedMultiset<Long> readerEpochs = TreeMultiset.create();
     private long epoch;
     private long lastNumber;
-
-    // Confined to the thread that copies files into this store.
-    private final Set<Disk.DiskFile> unsynced = new LinkedHashSet<>();
-    private final List<Future<?>> startedSyncs = new ArrayList<>();
 
     BlobFiles(Disk disk, Path directory) {
         this.disk = disk;
@@ -107,8 +98,8 @@ final class BlobFiles implements BlobDirectory, AutoCloseable {
         return sizeBytes.get();
     }
 
-    @Override
-    public synchronized Map<Long, Long> sizes() {
+    /** Returns the size of each file by its number. */
+    synchronized Map<Long, Long> sizes() {
         return new TreeMap<>(sizes);
     }
 
@@ -129,89 +120,13 @@ final class BlobFiles implements BlobDirectory, AutoCloseable {
      * meanwhile.
      */
     boolean tryRead(BlobPointer pointer, ByteBuffer target) {
-        return target.remaining() == pointer.length()
-                && read(pointer.file(), pointer.offset(), target)
-                && Checksum.of(target) == pointer.crc();
-    }
-
-    @Override
-    public boolean read(long number, long offset, ByteBuffer target) {
-        var file = open.get(number);
+        var file = open.get(pointer.file());
         try {
-            return file != null && readUpTo(file, offset, target) == target.remaining();
+            return file != null
+                    && readUpTo(file, pointer.offset(), target) == pointer.length()
+                    && Checksum.of(target) == pointer.crc();
         } catch (IOException e) {
             return false;
-        }
-    }
-
-    @Override
-    public synchronized long lastNumber() {
-        return lastNumber;
-    }
-
-    @Override
-    public synchronized void retain(Set<Long> numbers, long reservedNumber) {
-        lastNumber = Math.max(lastNumber, reservedNumber);
-        UncheckedIo.run(() -> {
-            for (long number : sizes().keySet()) {
-                Objects.requireNonNull(open.remove(number)).close();
-                if (numbers.contains(number)) {
-                    unsynced.add(openForWriting(number)); // the process that wrote it may have been killed
-                } else {
-                    sizeBytes.addAndGet(-Objects.requireNonNull(sizes.remove(number)));
-                    disk.delete(path(number));
-                }
-            }
-        });
-    }
-
-    private synchronized Disk.DiskFile openForWriting(long number) throws IOException {
-        if (closed) throw new BackendClosedException();
-        disk.createDirectories(directory);
-        var file = disk.open(path(number));
-        open.put(number, file);
-        return file;
-    }
-
-    @Override
-    public synchronized void append(long number, ByteBuffer bytes) {
-        try {
-            var file = open.get(number);
-            if (file == null) {
-                file = openForWriting(number);
-                disk.syncDirectory(directory);
-            }
-            unsynced.add(file);
-            for (int at = bytes.position(); at < bytes.limit(); at += IO_BYTES) {
-                int length = Math.min(IO_BYTES, bytes.limit() - at);
-                file.write(new ByteBuffer[] {bytes.slice(at, length)}, sizes.getOrDefault(number, 0L));
-                grow(number, length);
-            }
-        } catch (IOException e) {
-            throw failure(e);
-        }
-    }
-
-    @Override
-    public void startSync() {
-        startedSyncs.forEach(this::await);
-        startedSyncs.clear();
-        for (var file : unsynced) startedSyncs.add(UncheckedIo.get(file::startSync));
-        unsynced.clear();
-    }
-
-    @Override
-    public void sync() {
-        startSync();
-        startedSyncs.forEach(this::await);
-        if (disk.exists(directory)) UncheckedIo.run(() -> disk.syncDirectory(directory));
-    }
-
-    private void await(Future<?> sync) {
-        try {
-            Uninterruptibles.getUninterruptibly(sync);
-        } catch (ExecutionException e) {
-            throw failure(new IOException(e.getMessage(), e));
         }
     }
 
@@ -341,7 +256,8 @@ final class BlobFiles implements BlobDirectory, AutoCloseable {
          * A scan of small values reads many of them with one system call. Returns the intact value, which is valid
          * until the next read, or null if it has to be read by itself.
          */
-        private @Nullable ByteBuffer readAhead(BlobPointer pointer) {
+        @Nullable
+        ByteBuffer readAhead(BlobPointer pointer) {
             var before = previous;
             previous = pointer;
             boolean follows = before != null
@@ -419,8 +335,11 @@ final class BlobFiles implements BlobDirectory, AutoCloseable {
             if (buffer.capacity() == 0) buffer = ByteBuffer.allocateDirect(Math.min(IO_BYTES, fileBytes));
             try {
                 synchronized (BlobFiles.this) {
+                    if (closed) throw new BackendClosedException();
+                    disk.createDirectories(directory);
                     number = ++lastNumber;
-                    file = openForWriting(number);
+                    file = disk.open(path(number));
+                    open.put(number, file);
                 }
                 disk.syncDirectory(directory);
             } catch (IOException e) {
@@ -439,12 +358,14 @@ final class BlobFiles implements BlobDirectory, AutoCloseable {
                 written += length;
                 grow(number, length);
                 if (!sync && written - synced <= MAX_UNSYNCED_BYTES) return;
-                await(syncing);
+                Uninterruptibles.getUninterruptibly(syncing);
                 if (!sync) syncing = current.startSync();
                 else if (written > synced) current.sync();
                 synced = written;
             } catch (IOException e) {
                 throw failure(e);
+            } catch (ExecutionException e) {
+                throw failure(new IOException(e.getMessage(), e));
             }
         }
 

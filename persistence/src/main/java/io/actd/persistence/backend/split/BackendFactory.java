@@ -1,7 +1,6 @@
 package io.actd.persistence.backend.split;
 
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.blob.BlobBackend;
 import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.environment.Environment;
 import java.io.IOException;
@@ -42,14 +41,5 @@ public interface BackendFactory {
     /** Deletes a closed backend and its directory, if it exists. Blocking I/O. */
     default void delete(Path directory, Environment environment) throws IOException {
         environment.disk().delete(directory);
-    }
-
-    /** Durably deletes everything of a closed backend except its blob files. Blocking I/O. */
-    default void deleteRecords(Path directory, Environment environment) throws IOException {
-        var disk = environment.disk();
-        for (var name : disk.list(directory)) {
-            if (!name.equals(BlobBackend.BLOBS)) disk.delete(directory.resolve(name));
-        }
-        disk.syncDirectory(directory);
     }
 }

@@ -3,7 +3,6 @@ package io.actd.persistence.backend.split;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Backend.BlobUsage;
 import io.actd.persistence.backend.Backend.CheckpointTarget;
-import io.actd.persistence.backend.BlobDirectory;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.RecordBlock;
@@ -237,8 +236,8 @@ public final class SplitBackend implements Backend {
     }
 
     @Override
-    public BlobDirectory blobs() {
-        return revisions.blobs();
+    public void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        revisions.prepare(batch, key, value);
     }
 
     @Override
@@ -392,11 +391,6 @@ public final class SplitBackend implements Backend {
     }
 
     private record SplitView(View main, View revisions, Watermark watermark) implements View {
-        @Override
-        public @Nullable BlobDirectory blobFiles() {
-            return revisions.blobFiles();
-        }
-
         @Override
         public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
             return bucket == Bucket.KEY

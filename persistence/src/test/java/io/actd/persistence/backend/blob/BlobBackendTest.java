@@ -312,7 +312,7 @@ final class BlobBackendTest {
     void tryRead_returnsOnlyAnIntactValue() throws IOException {
         var key = RecordCodec.uint64(1);
         var batch = new WriteBatch();
-        batch.put(Bucket.KEY, key, ByteBuffer.allocate(100).put(7, (byte) 1).array());
+        backend.prepare(batch, key, ByteBuffer.allocate(100).put(7, (byte) 1));
         backend.write(batch, true);
         while (backend.loadPointers()) {}
         var value = ByteBuffer.allocate(100);

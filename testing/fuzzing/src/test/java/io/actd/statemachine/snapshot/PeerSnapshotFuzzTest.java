@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.primitives.Bytes;
 import io.actd.fuzzing.FuzzTarget;
 import io.actd.fuzzing.SampleState;
 import io.actd.persistence.backend.Backend;
@@ -15,15 +14,13 @@ import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.testkit.MemoryBackend;
-import io.actd.persistence.testkit.SimulatedDisk;
-import io.actd.protocol.peer.PeerProto.BlobFileRequest;
 import io.actd.raft.Membership;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.raft.invariant.Invariant;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -36,6 +33,8 @@ import org.junit.jupiter.api.Test;
  * loaded.
  */
 class PeerSnapshotFuzzTest extends FuzzTarget {
+    private static final Environment ENVIRONMENT =
+            new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
     private static final long CLUSTER_ID = 9;
     private static final int CHUNK_BYTES = 50;
 
@@ -44,23 +43,11 @@ class PeerSnapshotFuzzTest extends FuzzTarget {
 
     PeerSnapshotFuzzTest() {
         try (var encoder = SnapshotEncoder.of(
-                SampleState.create(newStore(newEnvironment())).view(), CLUSTER_ID, SnapshotEncoder.CHUNK_BYTES)) {
-            encoder.sendBlobFiles(BlobFileRequest.getDefaultInstance());
+                SampleState.create(new MemoryBackend()).view(), CLUSTER_ID, SnapshotEncoder.CHUNK_BYTES)) {
+            var chunk = encoder.next().bytes();
             metadata = encoder.metadata();
-            original = Bytes.concat(content(encoder.next()), content(encoder.next()));
+            original = Arrays.copyOf(chunk, chunk.length - SnapshotEncoder.CHECKSUM_BYTES);
         }
-    }
-
-    private static byte[] content(SnapshotEncoder.Chunk chunk) {
-        return Arrays.copyOf(chunk.bytes(), chunk.bytes().length - SnapshotEncoder.CHECKSUM_BYTES);
-    }
-
-    private static Environment newEnvironment() {
-        return new Environment(Clock.system(), new SimulatedDisk(), new SplittableRandom(1), new Failpoints());
-    }
-
-    private static Backend newStore(Environment environment) {
-        return new MemoryBackendFactory().open(Path.of("/store"), environment);
     }
 
     @Override
@@ -85,9 +72,8 @@ class PeerSnapshotFuzzTest extends FuzzTarget {
 
     /** Returns null if the snapshot is rejected. */
     private Backend receive(byte[] stream, byte[] checksummed) {
-        var environment = newEnvironment();
-        var backend = newStore(environment);
-        var restorer = new SnapshotRestorer(backend, environment, CLUSTER_ID, metadata);
+        var backend = new MemoryBackend();
+        var restorer = new SnapshotRestorer(backend, ENVIRONMENT, CLUSTER_ID, metadata);
         var crc = new CRC32C();
         try {
             for (int at = 0; at < stream.length; at += CHUNK_BYTES) {

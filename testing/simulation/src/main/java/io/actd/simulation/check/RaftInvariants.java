@@ -8,10 +8,8 @@ import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.ObservedJournal;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -36,7 +34,6 @@ public final class RaftInvariants {
     private final List<Host> hosts;
     private final LongConsumer onLeaderElected;
     private final Map<CoverageEvent, Long> transfers = new EnumMap<>(CoverageEvent.class);
-    private final Set<Long> resumedTransfers = new HashSet<>();
     private final Consumer<String> onViolation;
     private final Map<Long, Long> leaders = new TreeMap<>(); // by term
     private final Map<Vote, Long> votes = new HashMap<>();
@@ -175,13 +172,14 @@ public final class RaftInvariants {
 
     /** Checks a peer message; call for every message when it is sent. */
     public void onSent(PeerMessage message) {
-        if (message instanceof PeerMessage.Protobuf sent && sent.envelope().hasSnapshotAck()) {
-            var ack = sent.envelope().getSnapshotAck();
-            if (ack.getBlobFiles().getKeptCount() > 0) resumedTransfers.add(ack.getTransferId());
-            if ((ack.getComplete() || !ack.getError().isEmpty()) && resumedTransfers.remove(ack.getTransferId())) {
-                var event =
-                        ack.getComplete() ? CoverageEvent.TRANSFER_RESUMED : CoverageEvent.RESUMED_TRANSFER_REJECTED;
-                transfers.merge(event, 1L, Long::sum);
+        if (message instanceof PeerMessage.Protobuf ack
+                && ack.envelope().hasSnapshotAck()
+                && !ack.envelope().getSnapshotAck().getResumeAfter().isEmpty()) {
+            if (ack.envelope().getSnapshotAck().getComplete()) {
+                transfers.merge(CoverageEvent.TRANSFER_RESUMED, 1L, Long::sum);
+            }
+            if (!ack.envelope().getSnapshotAck().getError().isEmpty()) {
+                transfers.merge(CoverageEvent.RESUMED_TRANSFER_REJECTED, 1L, Long::sum);
             }
         }
         if (!(message instanceof PeerMessage.Raft raft)) return;

@@ -1,7 +1,6 @@
 package io.actd.simulation.cluster;
 
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BlobDirectory;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordBlock;
 import io.actd.persistence.backend.StoreDamage;
@@ -37,8 +36,8 @@ final class SerializedBackend implements Backend {
 
     /** Only the receiver of a snapshot calls this, and nobody else has its store. */
     @Override
-    public @Nullable BlobDirectory blobs() {
-        return store.blobs();
+    public void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        store.prepare(batch, key, value);
     }
 
     @Override
