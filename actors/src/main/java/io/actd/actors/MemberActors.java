@@ -42,6 +42,7 @@ import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.Environment;
+import io.actd.protocol.Feature;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.RaftConfig;
@@ -320,7 +321,8 @@ final class MemberActors {
                 memory.of(LogMemory.ENTRIES).limitBytes()
                         + memory.of(LogMemory.UNFLUSHED).limitBytes()
                         + proposals,
-                change -> ConfChanges.removedMember(change.bytes()));
+                change -> ConfChanges.removedMember(change.bytes()),
+                () -> facade.state().members().allows(Feature.FOLLOWER_COMMIT));
     }
 
     void announceLeavingWhenStopped() {

@@ -1,5 +1,6 @@
 package io.actd.raft;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -17,6 +18,8 @@ import java.util.function.ToLongFunction;
  * @param maxLogBytes limit on entry bytes in memory. Above it a leader accepts no proposals and a follower no entries:
  *     entries must stay in the log until they are durable in the store, which may be slow
  * @param removedMember returns the id of the member that a conf change removes from the group, 0 if none
+ * @param followersCommit returns whether all members support the announced index, and so a read index that is not
+ *     committed yet (ADR 27)
  */
 public record RaftConfig(
         long self,
@@ -28,7 +31,8 @@ public record RaftConfig(
         int maxMessageBytes,
         long maxUncommittedBytes,
         long maxLogBytes,
-        ToLongFunction<Payload> removedMember) {
+        ToLongFunction<Payload> removedMember,
+        BooleanSupplier followersCommit) {
     public RaftConfig {
         if (self == 0) throw new IllegalArgumentException("member id must not be 0");
         if (electionTicks < 2) throw new IllegalArgumentException("electionTicks must be >= 2");

@@ -75,6 +75,7 @@ final class RaftConfigBuilder {
                 maxMessageBytes,
                 maxUncommittedBytes,
                 maxLogBytes,
-                removedMember);
+                removedMember,
+                /* followersCommit= */ () -> true);
     }
 }

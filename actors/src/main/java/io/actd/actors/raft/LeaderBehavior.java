@@ -6,7 +6,6 @@ import io.actd.actors.applier.Applier;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.snapshot.SnapshotSender;
 import io.actd.actors.snapshot.SnapshotSenders;
-import io.actd.protocol.Feature;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
@@ -86,9 +85,7 @@ final class LeaderBehavior extends RoleBehavior {
     }
 
     private void onAppendResponse(Message.AppendEntriesResponse response) {
-        boolean accepted =
-                !response.rejected() && response.term() == driver.status().term();
-        if (accepted && dependencies.state().members().allows(Feature.FOLLOWER_COMMIT)) {
+        if (!response.rejected() && response.term() == driver.status().term()) {
             coalescer.onAcknowledged(response.from(), response.matchIndex());
         }
         driver.feed(new Event.Receive(response));

@@ -150,10 +150,7 @@ final class MessageCoalescer {
         if (isMajority(confirmed)) peers.values().forEach(peer -> peer.heartbeat.message = null);
     }
 
-    /**
-     * Records that a peer which commits announced entries has synced up to this index, before the Raft core learns of
-     * it.
-     */
+    /** Records that a peer has synced up to this index, before the Raft core learns of it. */
     void onAcknowledged(long from, long matchIndex) {
         var peer = peer(from);
         peer.matchIndex = matchIndex;
