@@ -1,6 +1,6 @@
 package io.actd.cli.actdctl;
 
-import io.actd.node.rpc.RpcClient;
+import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.ExtensionGrpc;

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandGroup;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthEnableRequest;

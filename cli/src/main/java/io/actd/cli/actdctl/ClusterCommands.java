@@ -3,7 +3,7 @@ package io.actd.cli.actdctl;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
-import io.actd.node.rpc.RpcClient;
+import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.ExtensionGrpc;

@@ -2,8 +2,8 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.api.DefragmentRequest;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.StatusRequest;

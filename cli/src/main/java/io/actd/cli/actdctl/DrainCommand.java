@@ -1,8 +1,8 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.ExtensionGrpc;

@@ -4,7 +4,7 @@ import com.google.common.collect.Lists;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmRequest;

@@ -3,7 +3,7 @@ package io.actd.cli.actdctl;
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.PointInTime;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;

@@ -1,9 +1,9 @@
 package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
-import io.actd.node.rpc.Channels;
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.Channels;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.ServerNames;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;

@@ -3,7 +3,7 @@ package io.actd.cli.actdctl;
 import com.google.protobuf.Message;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;

@@ -1,8 +1,8 @@
 package io.actd.cli.actdctl;
 
 import io.actd.extensions.backup.AppliedLog;
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;

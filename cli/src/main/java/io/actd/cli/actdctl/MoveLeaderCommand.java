@@ -1,6 +1,6 @@
 package io.actd.cli.actdctl;
 
-import io.actd.node.rpc.RpcClient;
+import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.StatusRequest;

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
-import io.actd.node.rpc.RpcClient;
+import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberListRequest;
 import java.util.ArrayList;

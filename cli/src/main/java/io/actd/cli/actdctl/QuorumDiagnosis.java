@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.Member;

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.Table;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.naming.InstanceKey;

@@ -2,8 +2,8 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;

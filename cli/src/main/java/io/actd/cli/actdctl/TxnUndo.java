@@ -8,7 +8,7 @@ import io.actd.cli.common.ProgressBar;
 import io.actd.extensions.timetravel.FirstEvents;
 import io.actd.extensions.timetravel.ProtectedKey;
 import io.actd.extensions.timetravel.UndoChanges;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcException;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;

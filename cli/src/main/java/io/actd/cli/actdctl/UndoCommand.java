@@ -2,7 +2,7 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.PointInTime;
-import io.actd.node.rpc.RpcException;
+import io.actd.grpc.client.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.UndoRequest;

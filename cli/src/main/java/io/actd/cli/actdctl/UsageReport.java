@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
-import io.actd.node.rpc.RpcClient;
+import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;

@@ -2,9 +2,9 @@ package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandRunner;
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.RpcException;
-import io.actd.node.rpc.RpcStream;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
+import io.actd.grpc.client.RpcStream;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.TlsOptions;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.TlsOptions;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateResponse;

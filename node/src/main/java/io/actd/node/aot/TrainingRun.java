@@ -2,7 +2,7 @@ package io.actd.node.aot;
 
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
-import io.actd.node.rpc.RpcClient;
+import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MemberRemoveRequest;

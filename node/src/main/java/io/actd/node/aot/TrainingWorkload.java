@@ -1,9 +1,9 @@
 package io.actd.node.aot;
 
 import com.google.protobuf.ByteString;
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.RpcException;
-import io.actd.node.rpc.RpcStream;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
+import io.actd.grpc.client.RpcStream;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;

@@ -2,8 +2,8 @@ package io.actd.node.config;
 
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
-import io.actd.node.rpc.RpcClient;
-import io.actd.node.rpc.TlsOptions;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.TlsOptions;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.actd.node.rpc;
+package io.actd.grpc.client;
 
 import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;

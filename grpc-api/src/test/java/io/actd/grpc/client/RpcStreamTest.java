@@ -1,4 +1,4 @@
-package io.actd.node.rpc;
+package io.actd.grpc.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;

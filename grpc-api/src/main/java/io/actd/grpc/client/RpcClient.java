@@ -1,4 +1,4 @@
-package io.actd.node.rpc;
+package io.actd.grpc.client;
 
 import com.google.common.base.Throwables;
 import io.actd.protocol.EtcdError;

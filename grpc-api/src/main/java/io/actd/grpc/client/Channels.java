@@ -1,4 +1,4 @@
-package io.actd.node.rpc;
+package io.actd.grpc.client;
 
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.api.MaintenanceGrpc;
