@@ -39,6 +39,11 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>
     </dependency>
+    <!-- The transport of the blocking client. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+    </dependency>
     <!-- Reads and writes the JSON of the gateway. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -157,6 +157,13 @@ snapshot-catchup-entries: uint
 snapshot-count: uint
 socket-reuse-address: bool
 socket-reuse-port: bool
+standby-cacert: string
+standby-cert: string
+standby-hash-interval: duration
+standby-key: string
+standby-of: urls
+standby-password-file: string
+standby-user: string
 strict-reconfig-check: bool
 tls-max-version: string
 tls-min-version: string

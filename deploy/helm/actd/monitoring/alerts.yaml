@@ -182,3 +182,26 @@ groups:
           summary: "The backup on {{ $labels.instance }} cannot save a snapshot"
           description: "Changes can only be restored on top of a snapshot."
           runbook_url: "docs/operations/alerts.md#actdbackupsnapshotsfail"
+      - alert: ActdStandbyBehind
+        expr: actd_standby_lag_seconds{job!=""} > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby {{ $labels.instance }} is behind its source"
+          runbook_url: "docs/operations/alerts.md#actdstandbybehind"
+      - alert: ActdStandbyUnverified
+        expr: >-
+          time() - actd_standby_verified_timestamp_seconds{job!=""} > 86400
+          and ignoring (phase) actd_standby_phase{job!="",phase="following"}
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The hash of the standby {{ $labels.instance }} has not been verified for a day"
+          runbook_url: "docs/operations/alerts.md#actdstandbyunverified"
+      - alert: ActdTakeoverIncomplete
+        expr: actd_standby_phase{job!="",phase=~"fencing|aborting|promoted"} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The takeover of {{ $labels.instance }} is still in the phase {{ $labels.phase }}"
+          runbook_url: "docs/operations/alerts.md#actdtakeoverincomplete"

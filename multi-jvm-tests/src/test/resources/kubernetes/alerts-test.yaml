@@ -198,3 +198,21 @@ tests:
           - {labels: '{alertname="ActdBackupStalled",job="x",instance="a"}', value: 1}
           - {labels: '{alertname="ActdBackupStalled",job="x",instance="b"}', value: 1}
           - {labels: '{alertname="ActdBackupSnapshotsFail",job="x",instance="a"}', value: 1}
+  - name: one standby falls behind, and the takeover of another is not finished
+    interval: 1m
+    input_series:
+      - {series: 'actd_standby_phase{job="x",instance="a",phase="following"}', values: '1+0x30'}
+      - {series: 'actd_standby_lag_seconds{job="x",instance="a"}', values: '1+0x10 60+60x20'}
+      - {series: 'actd_standby_verified_timestamp_seconds{job="x",instance="a"}', values: '-86000+0x30'}
+      - {series: 'actd_standby_phase{job="x",instance="b",phase="promoted"}', values: '_x8 1+0x22'}
+      - {series: 'actd_standby_verified_timestamp_seconds{job="x",instance="b"}', values: '-86000+0x30'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="ActdStandbyBehind",job="x",instance="a"}', value: 1}
+          - {labels: '{alertname="ActdStandbyUnverified",job="x",instance="a"}', value: 1}
+          - {labels: '{alertname="ActdTakeoverIncomplete",job="x",instance="b",phase="promoted"}', value: 1}

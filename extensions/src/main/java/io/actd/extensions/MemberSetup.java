@@ -3,6 +3,7 @@ package io.actd.extensions;
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
+import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberExtensions;
 import io.actd.actors.member.MembershipController;
 import io.actd.grpc.config.ApiExtensions;
@@ -48,6 +49,7 @@ public final class MemberSetup {
     private final List<CallListener> callListeners = new ArrayList<>();
     private final List<RpcMethod<?>> methods = new ArrayList<>();
     private final List<Function<RequestProcessor, HttpHandler>> httpHandlers = new ArrayList<>();
+    private final List<Consumer<MemberConfig>> startingTasks = new ArrayList<>();
     private final List<StartTask> openedTasks = new ArrayList<>();
     private final List<StartTask> servingTasks = new ArrayList<>();
     private final List<Runnable> closedTasks = new ArrayList<>();
@@ -123,6 +125,19 @@ public final class MemberSetup {
     /** Lets actors change the membership without an operator. Only one extension may do that. */
     public void setMembershipController(MembershipController actors) {
         controller = actors;
+    }
+
+    /**
+     * Runs a task before the member opens or creates its files. The configuration has no IDs yet. The task may block,
+     * and fails the start by throwing an {@link java.io.UncheckedIOException} with a message for the operator.
+     */
+    public void onStarting(Consumer<MemberConfig> task) {
+        startingTasks.add(task);
+    }
+
+    /** Runs the tasks of {@link #onStarting}. */
+    public void starting(MemberConfig config) {
+        startingTasks.forEach(task -> task.accept(config));
     }
 
     /** Runs a task when the member has opened its store. The member may have no leader yet, and its store may lag. */

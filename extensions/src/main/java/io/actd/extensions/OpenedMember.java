@@ -3,6 +3,7 @@ package io.actd.extensions;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.requests.RequestProcessor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -11,6 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * @param restarted whether the data directory existed before this start
  * @param nodeStatus may block
+ * @param reopen has the member stop, and start again from its files in this process; takes the reason for the log
  */
 public record OpenedMember(
         ActorSystem<?> system,
@@ -19,4 +21,5 @@ public record OpenedMember(
         RequestProcessor processor,
         boolean restarted,
 
-        Supplier<NodeStatus> nodeStatus) {}
+        Supplier<NodeStatus> nodeStatus,
+        Consumer<String> reopen) {}

@@ -45,7 +45,10 @@ public final class ExtensionServer {
                 server.member(),
                 server.processor(),
                 false,
-                () -> new NodeStatus(0, 0, List.of()));
+                () -> new NodeStatus(0, 0, List.of()),
+                reason -> {
+                    throw new AssertionError("cannot reopen: " + reason);
+                });
         setup.opened(member);
         setup.serving(member);
         return server;

@@ -155,6 +155,13 @@ public enum EtcdError {
     MEMBER_DRAINED(143, 9, "actd: a member of this name was drained"),
     TOO_MANY_MEMBERS(144, 9, "actd: the cluster has the maximum number of members"),
 
+    // standby clusters, only in actd
+    STANDBY_READ_ONLY(180, 9, "actd: this cluster is a standby, and accepts no writes"),
+    STANDBY_BEHIND(181, 14, "actd: this standby may lack changes of its source"),
+    STANDBY_CHANGED(182, 10, "actd: the state of the standby has changed meanwhile"),
+    STANDBY_FAILED(183, 9, "actd: the standby cannot do that"),
+    NOT_A_STANDBY(184, 9, "actd: this cluster is not a standby"),
+
     // watch cancel reasons
     WATCH_RANGE_EMPTY(66, 3, "mvcc: watcher range is empty"),
     WATCH_DUPLICATE_ID(67, 3, "mvcc: duplicate watch ID provided on the WatchStream"),

@@ -24,7 +24,10 @@ public enum Feature {
     /**
      * Followers commit the entries that the leader has announced, so it need not send them the commit index (ADR 27).
      */
-    FOLLOWER_COMMIT(14, "0.5.0");
+    FOLLOWER_COMMIT(14, "0.5.0"),
+
+    /** A cluster can be the standby of another one. */
+    STANDBY(15, "0.5.0");
 
     private final int level;
     private final String since;
@@ -83,6 +86,7 @@ public enum Feature {
                     DOWNGRADE_VERSION_TEST,
                     COMMAND_NOT_SET -> ETCD;
             case QUOTA_SET, UNDO, MEMBERSHIP_SET, MEMBER_DRAIN, MANAGED_UPDATE -> EXTENSIONS;
+            case STANDBY_UPDATE -> STANDBY;
         };
     }
 

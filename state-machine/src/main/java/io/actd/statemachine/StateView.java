@@ -106,6 +106,12 @@ public final class StateView {
         return current.leases;
     }
 
+    /** Returns whether a table {@linkplain Table#keepsAlive keeps this lease alive}. */
+    public boolean keepsAlive(long leaseId) {
+        var lease = leases().find(leaseId);
+        return lease != null && current.extensionTables.stream().anyMatch(table -> table.keepsAlive(lease));
+    }
+
     /** Returns the members of the current store. Do not keep the result. */
     public ClusterTable members() {
         return current.cluster;

@@ -1,6 +1,7 @@
 package io.actd.statemachine;
 
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.State;
 
 /**
@@ -18,4 +19,9 @@ public interface Table {
 
     /** Puts the records that the table has held back, for example because they change with every command. */
     default void beforeFlush() {}
+
+    /** Returns whether the leader must renew this lease when its TTL has passed, instead of revoking it. */
+    default boolean keepsAlive(LeaseTable.LeaseInfo lease) {
+        return false;
+    }
 }

@@ -61,7 +61,7 @@ record LeaseRequestHandler(
             return;
         }
         var lease = findApplied(leases, keepAlive.leaseId());
-        var live = lease != null && (lease == kept || !lease.isExpired(leadership.nowMillis())) ? lease : null;
+        var live = lease != null && (lease == kept || !isExpired(lease)) ? lease : null;
         if (live != null && live.checkpointSeconds > 0) {
             // Cleared before the response: otherwise the next leader would expire the renewed lease too early. The
             // commit also confirms the leadership. The timer restarts now, because a full log may reject the proposal.
@@ -87,6 +87,10 @@ record LeaseRequestHandler(
             metrics.count(MemberCounter.LEASES_RENEWED, 1);
             keepAlive.respond(member, lease.ttlSeconds);
         }
+    }
+
+    private boolean isExpired(TrackedLease lease) {
+        return lease.isExpired(leadership.nowMillis()) && !member.state().keepsAlive(lease.id);
     }
 
     void onTimeToLive(Lessor.TimeToLive request) {

@@ -58,6 +58,11 @@ final class LeaseRevoker {
             var expired = leases.pollExpired(leadership.nowMillis(), 1);
             if (expired.isEmpty()) return;
             var lease = expired.getFirst();
+            if (member.state().keepsAlive(lease.id)) {
+                leases.renew(lease, leadership.nowMillis());
+                leases.retry(lease, lease.expiresAt);
+                continue;
+            }
             inFlight++;
             large = member.state().leases().hasManyKeys(lease.id) ? lease : null;
             proposer.revoke(leadership.term(), lease, outcome -> new Lessor.RevokeCompleted(lease, outcome));

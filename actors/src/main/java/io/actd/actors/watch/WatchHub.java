@@ -50,8 +50,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     public sealed interface Command {}
 
     /**
-     * From the applier: these revisions are applied and readable. They are ascending and contiguous. It sends none
-     * while there is no stream.
+     * From the applier: these revisions are applied and readable. They ascend, and only one whose events are omitted
+     * may follow a gap. It sends none while there is no stream.
      */
     public record Published(List<RevisionEvents> revisions) implements Command {}
 
@@ -189,7 +189,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
             // Already in the store when the first stream opened: no watch has joined below.
             if (subscribers.isEmpty() || revision.revision() <= publishedRevision) continue;
             Invariant.check(
-                    revision.revision() == publishedRevision + 1,
+                    revision.revision() == publishedRevision + 1 || revision.isOmitted(),
                     "watch-published-without-gap",
                     publishedRevision,
                     revision.revision());

@@ -1,26 +1,19 @@
 package io.actd.cli.actdctl;
 
-import com.google.common.hash.Hashing;
+import com.google.common.io.Closer;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.ProgressBar;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
-import io.actd.persistence.environment.Platform;
+import io.actd.grpc.client.Snapshots;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.protocol.api.MaintenanceGrpc;
-import io.actd.protocol.api.SnapshotRequest;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Set;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -69,32 +62,12 @@ final class SnapshotCommands extends CommandGroup {
          * @param nanos the timeout for each chunk
          */
         static String save(RpcClient client, Path part, long nanos) throws IOException {
-            Files.deleteIfExists(part);
-            var options = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
-            try (var out = FileChannel.open(part, options, Platform.ownerOnlyFile());
-                    var stream = client.stream(MaintenanceGrpc.getSnapshotMethod())) {
-                stream.send(SnapshotRequest.getDefaultInstance(), true);
-                var sha256 = Hashing.sha256().newHasher();
-                byte[] last = {};
-                var version = "";
-                ProgressBar progress = null;
-                for (var next = stream.next(nanos); next != null; next = stream.next(nanos)) {
-                    var bytes = next.getBlob().toByteArray();
-                    if (progress == null) progress = new ProgressBar("saving", next.getRemainingBytes() + bytes.length);
-                    sha256.putBytes(last);
-                    for (var rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) out.write(rest);
-                    last = bytes;
-                    version = next.getVersion();
-                    progress.add(bytes.length);
-                }
-                if (progress != null) progress.close();
-                // The last chunk is the checksum of all earlier ones.
-                if (!Arrays.equals(last, sha256.hash().asBytes())) {
-                    throw new IOException(
-                            "sha256 checksum not found [bytes: " + out.size() + "]: the snapshot is incomplete");
-                }
-                out.force(true);
-                return version;
+            try (var bars = Closer.create()) {
+                return Snapshots.save(client, part, nanos, bytes -> {
+                    var bar = new ProgressBar("saving", bytes);
+                    bars.register(bar::close);
+                    return bar::add;
+                });
             }
         }
     }

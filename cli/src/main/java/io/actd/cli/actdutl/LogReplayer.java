@@ -106,8 +106,7 @@ final class LogReplayer implements AutoCloseable {
                         : InternalRaftRequest.getDefaultInstance();
                 if (revision >= target.revision() && !target.includes(writtenMillis(command))) break;
                 // Compactions must be applied, because they bound the store and can make later commands fail.
-                if (revision > readRevision
-                        && (command.hasCompaction() || revision - readRevision >= EXACT_REVISIONS)) {
+                if (revision > readRevision && (compacts(command) || revision - readRevision >= EXACT_REVISIONS)) {
                     if (!reader.readAfter(readRevision)) return;
                     readRevision = revision;
                 }
@@ -142,6 +141,11 @@ final class LogReplayer implements AutoCloseable {
             return false;
         }
         return true;
+    }
+
+    private static boolean compacts(InternalRaftRequest command) {
+        var standby = command.getStandbyUpdate();
+        return command.hasCompaction() || standby.hasCompactRevision() || standby.getBumpRevision() > 0;
     }
 
     private void apply(Entry entry, ProgressBar progress) {

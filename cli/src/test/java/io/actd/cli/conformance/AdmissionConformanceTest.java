@@ -197,9 +197,10 @@ class AdmissionConformanceTest {
                 () -> Case.checkAll(cases, each -> {
                     var outcome = allValid ? callWithinCost(each) : call(each, User.ADMIN, AlarmType.NONE);
                     // Only a running learner can be promoted, which DurabilityConformanceTest does.
-                    // The applier rejects the commands of managed membership, after all checks of admission.
+                    // The commands of managed membership and of a standby fail after all checks of admission.
                     if (outcome.reply.succeeded()
                             || outcome.reply.failedWith(EtcdError.LEARNER_NOT_READY)
+                            || outcome.reply.failedWith(EtcdError.NOT_A_STANDBY)
                             || outcome.reply.failedWith(EtcdError.MEMBERSHIP_NOT_MANAGED)) {
                         valid.put(each, outcome);
                     } else {

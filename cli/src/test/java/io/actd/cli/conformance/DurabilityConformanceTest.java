@@ -45,7 +45,10 @@ import picocli.CommandLine;
  */
 @Tag("slow")
 class DurabilityConformanceTest {
-    /** Their effects are not in the store, the fixture's state already has them, or they need a managed cluster. */
+    /**
+     * Their effects are not in the store, the fixture's state already has them, or they need a managed cluster or a
+     * standby.
+     */
     private static final Set<String> WITHOUT_EFFECT = Set.of(
             "Authenticate",
             "LeaseKeepAlive",
@@ -54,7 +57,8 @@ class DurabilityConformanceTest {
             "AuthEnable",
             "MemberPromote",
             "MembershipSet",
-            "MemberDrain");
+            "MemberDrain",
+            "StandbyChange");
 
     @TempDir
     Path directory;

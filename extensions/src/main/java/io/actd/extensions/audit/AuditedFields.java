@@ -29,6 +29,8 @@ public final class AuditedFields {
             "unchanged_since",
             "unix_millis",
             "dry_run",
+            "force",
+            "bump_revision",
             "physical",
             "compare",
             "success",

@@ -165,7 +165,16 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                         .addCommands("actdctl defrag --cluster")
                         .addCommands("actdctl alarm disarm"));
         alarm(AlarmType.CORRUPT, "Alarm CORRUPT blocks all writes").ifPresent(finding -> {
-            if (cluster.status().getMembersCount() == 1) {
+            var members = cluster.status().getMembersList().stream()
+                    .map(each -> each.getMember().getID())
+                    .toList();
+            if (cluster.status().getAlarmsList().stream()
+                    .anyMatch(
+                            alarm -> alarm.getAlarm() == AlarmType.CORRUPT && !members.contains(alarm.getMemberID()))) {
+                finding.setAdvice("The alarm names no member, so it may be the fence of a standby that has taken over."
+                                + " Disarm it only if none has, and if the hashes of the members are equal.")
+                        .addCommands("actdctl endpoint hashkv --cluster");
+            } else if (members.size() == 1) {
                 finding.setAdvice(
                                 "If the member has logged damaged data, restore a backup. Otherwise disarm the alarm.")
                         .addCommands("actdctl alarm disarm");

@@ -2,6 +2,7 @@ package io.actd.extensions.doctor;
 
 import com.google.common.collect.Lists;
 import io.actd.actors.member.MemberApi;
+import io.actd.extensions.standby.StandbyExtension;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.ClusterStatusRequest;
@@ -19,7 +20,11 @@ import java.util.function.BooleanSupplier;
  * @param servicePrefix the key prefix of service instances, which the console needs
  * @param caughtUp tells whether this member has applied what was committed before its start
  */
-public record ClusterStatus(ClusterStatusRequest request, String servicePrefix, BooleanSupplier caughtUp)
+public record ClusterStatus(
+        ClusterStatusRequest request,
+        String servicePrefix,
+        BooleanSupplier caughtUp,
+        StandbyExtension.StatusSource standby)
         implements Procedure, UserOperation {
     @Override
     public Policy policy() {
@@ -50,6 +55,7 @@ public record ClusterStatus(ClusterStatusRequest request, String servicePrefix, 
         var settings = call.processor().settings();
         var state = call.member().state();
         state.members().rules().describe(response);
+        standby.status().ifPresent(response::setStandby);
 
         return response.setHeader(call.state().header())
                 .setLeader(call.member().status().leader())

@@ -35,6 +35,7 @@ public record Diagnosis(
     public List<Finding> findings() {
         var found = new Findings();
         new ClusterChecks(this, found).run();
+        new StandbyChecks(status.getStandby(), unixMillis, found).run();
         for (var member : status.getMembersList()) {
             new PeerChecks(this, member, found).run();
             new ResourceChecks(this, member, found).run();

@@ -3,11 +3,13 @@ package io.actd.extensions.doctor;
 import io.actd.extensions.Extension;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
+import io.actd.extensions.standby.StandbyExtension;
 import io.actd.extensions.timeline.Timeline;
 import io.actd.extensions.timetravel.UndoableDeletes;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,7 +27,8 @@ public final class DoctorExtension implements Extension {
         var status = new ClusterStatus(
                 noRequest,
                 servicePrefix,
-                () -> opened.join().api().serviceStatus().caughtUp());
+                () -> opened.join().api().serviceStatus().caughtUp(),
+                setup.find(StandbyExtension.StatusSource.class).orElse(Optional::empty));
 
         setup.addMethod(RpcMethod.of(ExtensionGrpc.getClusterStatusMethod(), request -> status)
                 .at("/v3/actd/status"));

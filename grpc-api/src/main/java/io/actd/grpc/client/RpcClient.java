@@ -95,6 +95,11 @@ public final class RpcClient implements AutoCloseable {
         return settings;
     }
 
+    /** Returns the token that the calls carry, or null if there is none yet. */
+    public @Nullable String token() {
+        return token;
+    }
+
     /** Adds a header to all later calls. */
     public void addHeader(String name, String value) {
         commonHeaders.put(key(name), value);
@@ -228,6 +233,7 @@ public final class RpcClient implements AutoCloseable {
         long deadline = System.nanoTime() + settings.dialTimeout.toNanos();
         while (true) {
             String reason = "";
+            IOException cause = null;
             boolean retryable = false;
             var closed = new ArrayList<URI>();
             for (var endpoint : settings.endpoints) {
@@ -240,6 +246,7 @@ public final class RpcClient implements AutoCloseable {
                             settings.dialTimeout.plus(extra).toNanos());
                     return Optional.empty();
                 } catch (IOException e) {
+                    cause = e;
                     if (e instanceof EOFException) closed.add(endpoint);
                     reason = "cannot reach " + endpoint + ": " + e.getMessage();
                     // Netty wraps an alert that arrives after the client's part of the handshake.
@@ -251,7 +258,7 @@ public final class RpcClient implements AutoCloseable {
                 if (result.isPresent()) return result;
             }
             if (!retryable || System.nanoTime() + RETRY_DELAY_MILLIS * 1_000_000 - deadline > 0) {
-                throw new RpcException(RpcException.UNAVAILABLE, reason);
+                throw new RpcException(RpcException.UNAVAILABLE, reason, cause);
             }
             Thread.sleep(RETRY_DELAY_MILLIS);
         }

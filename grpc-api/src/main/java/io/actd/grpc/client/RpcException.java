@@ -26,7 +26,7 @@ public final class RpcException extends RuntimeException {
         this(code, text, null);
     }
 
-    private RpcException(int code, String text, @Nullable Throwable cause) {
+    RpcException(int code, String text, @Nullable Throwable cause) {
         super(text, cause, false, false);
         this.code = code;
     }

@@ -50,6 +50,14 @@ public final class Certificates {
                 .toList();
     }
 
+    /** The flags with which a standby trusts its source, and authenticates as {@code root}. */
+    public static List<String> standbyFlags() {
+        return List.of(
+                "--standby-cacert=" + file("ca.crt"),
+                "--standby-cert=" + file("root.crt"),
+                "--standby-key=" + file("root.key"));
+    }
+
     /** Makes a client trust the members and authenticate as {@code root}. */
     public static SslContextBuilder asRoot(SslContextBuilder builder) {
         return builder.trustManager(file("ca.crt")).keyManager(file("root.crt"), file("root.key"));

@@ -482,4 +482,18 @@ class ConsoleIT extends ConsoleTestBase {
         browser.sees(".CodeMirror-focused");
         browser.pressWithControl("a", text);
     }
+
+    @Test
+    void overviewOfAStandby_showsItsSourceAndItsLag() {
+        var standby = servers.start("--standby-of=" + member.config().clientUrl());
+        try {
+            browser.open(standby.config().clientUrl());
+            browser.sees(
+                    "#standby", member.config().clientUrl(), "following", "0 revisions", "last agreed at revision");
+            checkLayout("standby");
+            browser.open("about:blank");
+        } finally {
+            standby.kill9();
+        }
+    }
 }

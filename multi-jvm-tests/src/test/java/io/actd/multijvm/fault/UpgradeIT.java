@@ -1,11 +1,18 @@
 package io.actd.multijvm.fault;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.StandbyChangeRequest;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +45,7 @@ class UpgradeIT {
         load.awaitWrites(WRITES);
 
         cluster.moveLeader(first);
+        assertEquals(EtcdError.NOT_CAPABLE.text(), errorOfNewMethod(first));
         load.awaitWrites(WRITES);
         switchBuild(ServerUnderTest.ACTD, second, load);
         third.loseDisk();
@@ -50,8 +58,22 @@ class UpgradeIT {
         load.awaitWrites(WRITES);
 
         switchBuild(ServerUnderTest.ACTD, second, load);
-
+        Await.until("the new method is served", () -> errorOfNewMethod(first).equals(EtcdError.NOT_A_STANDBY.text()));
         load.awaitExtensionsUsed();
+    }
+
+    /** Calls a method that needs a feature which the previous release lacks. */
+    private static String errorOfNewMethod(ClusterMember member) {
+        try (var client = member.connect()) {
+            var failure = assertThrows(
+                    StatusRuntimeException.class,
+                    () -> Await.retry(
+                            "a response",
+                            () -> client.call(
+                                    ExtensionGrpc.getStandbyChangeMethod(),
+                                    StandbyChangeRequest.getDefaultInstance())));
+            return failure.getStatus().getDescription();
+        }
     }
 
     @Test

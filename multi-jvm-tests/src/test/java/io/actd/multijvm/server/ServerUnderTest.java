@@ -8,6 +8,9 @@ public enum ServerUnderTest {
     ACTD,
     /** The {@link PreviousBuild}, from which tests upgrade members. */
     PREVIOUS_ACTD,
+    /** Earlier releases of etcd, for tests with the tag {@code rotating}. */
+    ETCD_3_5,
+    ETCD_3_6,
     /** The etcd version whose API actd serves. */
     ETCD;
 
@@ -21,6 +24,8 @@ public enum ServerUnderTest {
         return switch (this) {
             case ACTD -> List.of(System.getProperty("actd.command", "../bin/actd"));
             case PREVIOUS_ACTD -> List.of(PreviousBuild.home() + "/bin/actd");
+            case ETCD_3_5 -> List.of(Etcd.binary("3.5.16", "etcd"));
+            case ETCD_3_6 -> List.of(Etcd.binary("3.6.18", "etcd"));
             case ETCD -> List.of(Etcd.binary("etcd"));
         };
     }

@@ -1,8 +1,8 @@
 package io.actd.node.aot;
 
-import io.actd.node.config.NodeConfig;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
+import io.actd.node.config.NodeConfig;
 import io.actd.node.server.Node;
 import io.actd.node.tls.SelfSignedCertificate;
 import io.actd.node.tls.TlsSettings;

@@ -1,8 +1,8 @@
 package io.actd.node.aot;
 
+import io.actd.grpc.client.RpcClient;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
-import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MemberRemoveRequest;

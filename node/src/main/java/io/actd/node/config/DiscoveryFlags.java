@@ -1,9 +1,9 @@
 package io.actd.node.config;
 
-import io.actd.node.flag.ConfigException;
-import io.actd.node.flag.FlagValues;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
+import io.actd.node.flag.ConfigException;
+import io.actd.node.flag.FlagValues;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -11,6 +11,7 @@ import io.actd.extensions.plainhttp.PlainHttpExtension;
 import io.actd.extensions.quota.QuotaExtension;
 import io.actd.extensions.registry.RegistryExtension;
 import io.actd.extensions.requestid.RequestIdExtension;
+import io.actd.extensions.standby.StandbyExtension;
 import io.actd.extensions.timeline.TimelineExtension;
 import io.actd.extensions.timetravel.TimeTravelExtension;
 import io.actd.statemachine.StateExtension;
@@ -21,6 +22,7 @@ public final class Extensions {
     /** The extensions, in the order in which their listeners and apply steps run. */
     public static final List<Extension> ALL = List.of(
             // These have replicated state. Quotas must precede request IDs, whose limit they set.
+            new StandbyExtension(),
             new QuotaExtension(),
             new RequestIdExtension(),
             new TimeTravelExtension(),

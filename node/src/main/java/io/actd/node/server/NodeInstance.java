@@ -150,8 +150,9 @@ final class NodeInstance {
         new EtcdDataDirConverter(config, environment).convertIfNeeded();
         listeners.openManagement(cluster);
         try {
+            extensions.starting(config.withoutIds());
             network.listen(Url.texts(config.urls().peers()), this::onPeerRequest);
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw StartupException.because(e);
         }
         var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
@@ -187,10 +188,16 @@ final class NodeInstance {
     }
 
     /** Prepares the client ports while the member catches up. */
-    void onOpened(Member.Opened report, Runnable beforeServing) throws IOException {
+    void onOpened(Member.Opened report, Runnable beforeServing, Consumer<String> reopen) throws IOException {
         var processor = listeners.bindMember(report.api());
         var member = new OpenedMember(
-                system, report.config(), report.api(), processor, mode instanceof StartMode.Restart, listeners::status);
+                system,
+                report.config(),
+                report.api(),
+                processor,
+                mode instanceof StartMode.Restart,
+                listeners::status,
+                reopen);
         extensions.opened(member);
         opened = new Opened(member, listeners.prepareClients(processor));
         beforeServing.run();

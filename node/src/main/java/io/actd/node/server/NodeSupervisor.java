@@ -68,6 +68,8 @@ public final class NodeSupervisor {
 
     private record CheckLeader() implements Command {}
 
+    private record Reopen(String reason) implements Command {}
+
     private final Failpoints failpoints;
     private final HostProcess host;
     private final Runnable beforeServing;
@@ -147,11 +149,13 @@ public final class NodeSupervisor {
         public Behavior<Command> onMessage(Command command) {
             if (command instanceof LaunchFailed(var cause)) return onFailure(cause);
             if (command instanceof Reported(Member.Exited(var cause))) return onExited(cause);
+            if (command instanceof Reopen(var reason)) return onReopen(reason);
             var instance = instance();
             try {
                 switch (command) {
                     case Reported(Member.Opened opened) -> {
-                        instance.onOpened(opened, beforeServing);
+                        var self = getContext().getSelf();
+                        instance.onOpened(opened, beforeServing, reason -> self.tell(new Reopen(reason)));
                         timers.startTimerWithFixedDelay(
                                 new CheckLeader(), config.member().heartbeat());
                     }
@@ -169,6 +173,17 @@ public final class NodeSupervisor {
                 }
             }
             return this;
+        }
+
+        /** Stops the member, and restarts after its last report, which the next instance would take for its own. */
+        private Behavior<Command> onReopen(String reason) {
+            log.atInfo().addKeyValue("reason", reason).log("reopening the member from its files");
+            release();
+            return Behaviors.receiveMessage(command -> {
+                // This is not a failure, so the higher limit on restarts applies.
+                if (command instanceof Reported(Member.Exited last)) throw new RejoinException(reason);
+                return Behaviors.same();
+            });
         }
 
         private void onPhase(Phase next, NodeInstance instance) throws StartupException, IOException {

@@ -1,6 +1,6 @@
 package io.actd.node.server;
 
-/** A process cannot continue under its member ID, and has to join again. */
+/** A process has to join again, because it cannot continue under its member ID or an extension changes its files. */
 final class RejoinException extends RuntimeException {
     RejoinException(String reason) {
         super(reason);

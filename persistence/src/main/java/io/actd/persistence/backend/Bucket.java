@@ -22,7 +22,8 @@ public enum Bucket {
     EXTENSION_11(11, ""),
     EXTENSION_12(12, ""),
     EXTENSION_13(13, ""),
-    EXTENSION_14(14, "");
+    EXTENSION_14(14, ""),
+    EXTENSION_15(15, "");
 
     private static final Bucket[] ALL = values();
 

@@ -270,6 +270,14 @@ public final class MvccStore {
         return new WriteTxn(this);
     }
 
+    /**
+     * Advances the revision without a change, over revisions that another store has compacted. The same command must
+     * then write or compact, because only that makes the revision durable. Writer thread only.
+     */
+    public void skipTo(long newRevision) {
+        if (newRevision > revision) revision = newRevision;
+    }
+
     void finish(long newRevision, long addedKeys, long newRecords, long newBytes) {
         writing = false;
         if (newRevision == revision) return;

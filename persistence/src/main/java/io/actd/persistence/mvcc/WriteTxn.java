@@ -12,6 +12,7 @@ import io.actd.persistence.mvcc.read.ReadTxn;
 import io.actd.persistence.mvcc.revision.KeyValueDecoder;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
@@ -114,6 +115,35 @@ public final class WriteTxn {
         store.cache.put(main, sub, record);
         add(RevisionKeys.put(main, sub), record, Event.EventType.PUT, kv);
         return kv;
+    }
+
+    /**
+     * Adds a valid record of another store unchanged, and returns its event. The records must have this write's main
+     * revision and ascend, and the write must make no other change. The key's earlier records may be missing.
+     */
+    public Event copy(byte[] recordKey, byte[] record) {
+        checkOpen();
+        nextSub++;
+        var change = KeyValueDecoder.change(recordKey, record);
+        var event = KeyValueDecoder.event(recordKey, KeyValueDecoder.parse(record));
+        var kv = event.getKv();
+        var before = store.index.get(change.key());
+        if (record.length == 0) {
+            RevisionRecords.retainPlaceholder(recordKey, store.backend::put);
+            store.compactor().placeholderRevision = main;
+        } else if (event.getType() == Event.EventType.PUT) {
+            puts++;
+            var key = UnsafeByteOperations.unsafeWrap(change.key()); // does not retain the value
+            for (var listener : listeners) listener.onPut(key, kv.getValue().size());
+            if (before == null || !before.isLive()) addedKeys++;
+            store.index.add(change);
+        } else if (before != null && before.isLive()) {
+            for (var listener : listeners) listener.onDelete(kv.getKey(), main, before.lease != 0);
+            addedKeys--;
+            store.index.add(change);
+        }
+        add(recordKey, record, event.getType(), kv);
+        return event;
     }
 
     private void add(byte[] recordKey, byte[] record, Event.EventType type, KeyValue kv) {

@@ -121,7 +121,7 @@ public final class AuthState {
     }
 
     /** Estimates the heap of a message with this many users, roles, granted roles and permissions. */
-    static long heapBytes(Message message, int items) {
+    public static long heapBytes(Message message, int items) {
         return COPIES * message.getSerializedSize() + ITEM_BYTES * items;
     }
 

@@ -68,6 +68,25 @@ public final class AuthTable {
         };
     }
 
+    /** Replaces all users and roles at once. A user whose password has changed loses its tokens. */
+    public void replace(boolean enabled, long revision, List<User> users, List<Role> roles) {
+        var before = state;
+        for (var name : before.userNames()) backend.delete(Bucket.AUTH_USERS, RecordCodec.utf8(name));
+        for (var name : before.roleNames()) backend.delete(Bucket.AUTH_ROLES, RecordCodec.utf8(name));
+        var next = AuthState.EMPTY.at(enabled, revision - 1);
+        for (var user : users) next = write(next, user);
+        for (var role : roles) next = write(next, role);
+        backend.put(Bucket.AUTH, ENABLED, new byte[] {(byte) (enabled ? 1 : 0)});
+        publishNextRevision(next);
+        for (var name : before.userNames()) {
+            var user = enabled ? next.user(name) : null;
+            if (user == null
+                    || !user.getPassword().equals(before.requireUser(name).getPassword())) {
+                tokens.removeAllOf(name);
+            }
+        }
+    }
+
     void setEnabled(boolean on) {
         if (on == state.enabled()) return;
         backend.put(Bucket.AUTH, ENABLED, new byte[] {(byte) (on ? 1 : 0)});
@@ -88,8 +107,7 @@ public final class AuthTable {
     }
 
     void put(Role role) {
-        backend.put(Bucket.AUTH_ROLES, role.getName().toByteArray(), role.toByteArray());
-        publishNextRevision(state.withRole(role.getName().toStringUtf8(), role));
+        publishNextRevision(write(state, role));
     }
 
     /**
@@ -107,6 +125,11 @@ public final class AuthTable {
     private AuthState write(AuthState before, User user) {
         backend.put(Bucket.AUTH_USERS, user.getName().toByteArray(), user.toByteArray());
         return before.withUser(user.getName().toStringUtf8(), user);
+    }
+
+    private AuthState write(AuthState before, Role role) {
+        backend.put(Bucket.AUTH_ROLES, role.getName().toByteArray(), role.toByteArray());
+        return before.withRole(role.getName().toStringUtf8(), role);
     }
 
     /** Publishes the state under the next auth revision. */

@@ -29,4 +29,9 @@ public final class EtcdRecords {
     public static boolean isVersion(Bucket bucket, byte[] key) {
         return bucket == Bucket.CLUSTER && Arrays.equals(key, ClusterTable.CLUSTER_VERSION);
     }
+
+    /** Returns whether this is the key of the cluster version or of the storage version. */
+    public static boolean isAnyVersion(Bucket bucket, byte[] key) {
+        return isVersion(bucket, key) || (bucket == Bucket.META && Arrays.equals(key, ClusterTable.STORAGE_VERSION));
+    }
 }

@@ -209,7 +209,7 @@ public final class LeaseTable {
     }
 
     /** Removes a lease whose keys are already deleted. */
-    void remove(long leaseId) {
+    public void remove(long leaseId) {
         charge(Objects.requireNonNull(leases.remove(leaseId)).ownerId(), -1);
         changes.add(new LeaseChange.Revoked(leaseId));
         backend.delete(Bucket.LEASE, RecordCodec.uint64(leaseId));

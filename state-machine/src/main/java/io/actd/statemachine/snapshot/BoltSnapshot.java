@@ -19,8 +19,8 @@ import io.actd.statemachine.StateView;
 import io.actd.statemachine.cluster.EtcdRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ public final class BoltSnapshot implements OpenReaders.Reader {
     static final int CHUNK_BYTES = 32 << 10;
 
     /**
-     * An additional bucket with the unchanged records of {@link Bucket#CLUSTER}. etcd's form of the cluster version
+     * An additional bucket with the unchanged cluster version and storage version. etcd's form of the cluster version
      * lacks the features, on which the effect of later log entries depends.
      */
     public static final String VERSION_BUCKET = "versions";
@@ -116,7 +116,7 @@ public final class BoltSnapshot implements OpenReaders.Reader {
             dryRun.bucket(RecordCodec.utf8(named.name()));
             try (var records = view.scan(bucket, FIRST, null)) {
                 while (records.next()) {
-                    dryRun.put(records.key(), EtcdRecords.value(view, bucket, records.key(), records.value()));
+                    dryRun.put(records.key(), etcdValue(bucket, records));
                 }
             }
         }
@@ -124,11 +124,28 @@ public final class BoltSnapshot implements OpenReaders.Reader {
         return dryRun.pages();
     }
 
+    /** etcd 3.6 refuses a file that names 3.7, which has the same format and opens one that names 3.6. */
+    private byte[] etcdValue(Bucket bucket, Backend.Cursor record) {
+        var value = EtcdRecords.value(view, bucket, record.key(), record.value());
+        boolean isLowered = EtcdRecords.isAnyVersion(bucket, record.key())
+                && hasVersionBucket()
+                && RecordCodec.text(value).equals("3.7.0");
+        return isLowered ? RecordCodec.utf8("3.6.0") : value;
+    }
+
+    private boolean hasVersionBucket() {
+        return !buckets.stream().allMatch(named -> named.bucket().isEtcd());
+    }
+
     private void writeVersions(BoltWriter out) throws IOException {
-        if (buckets.stream().allMatch(named -> named.bucket().isEtcd())) return;
+        if (!hasVersionBucket()) return;
         out.bucket(VERSION_BUCKET.getBytes(StandardCharsets.US_ASCII));
-        try (var cluster = view.scan(Bucket.CLUSTER, FIRST, null)) {
-            while (cluster.next()) out.put(cluster.key(), cluster.value());
+        for (var bucket : List.of(Bucket.CLUSTER, Bucket.META)) {
+            try (var all = view.scan(bucket, FIRST, null)) {
+                while (all.next()) {
+                    if (EtcdRecords.isAnyVersion(bucket, all.key())) out.put(all.key(), all.value());
+                }
+            }
         }
     }
 
@@ -141,11 +158,9 @@ public final class BoltSnapshot implements OpenReaders.Reader {
      */
     public static RevisionRecords.BucketWriter withFeatureLevel(
             BoltFile file, List<NamedBucket> known, RevisionRecords.BucketWriter store) throws IOException {
-        var found = new AtomicReference<byte @Nullable []>();
-        file.read(VERSION_BUCKET, (key, value) -> {
-            if (EtcdRecords.isVersion(Bucket.CLUSTER, key)) found.set(value);
-        });
-        var saved = found.get();
+        var versions = new HashMap<String, byte[]>();
+        file.read(VERSION_BUCKET, (key, value) -> versions.put(RecordCodec.text(key), value));
+        var saved = versions.get("clusterVersion");
         if (saved == null) return store;
         try {
             var version = ServerVersion.parse(RecordCodec.text(saved));
@@ -170,7 +185,10 @@ public final class BoltSnapshot implements OpenReaders.Reader {
                         + "\", which belongs to an extension that this build of actd lacks");
             });
         }
-        return (bucket, key, value) -> store.put(bucket, key, EtcdRecords.isVersion(bucket, key) ? saved : value);
+        return (bucket, key, value) -> store.put(
+                bucket,
+                key,
+                EtcdRecords.isAnyVersion(bucket, key) ? versions.getOrDefault(RecordCodec.text(key), value) : value);
     }
 
     /** Returns the size of the file without the checksum. */
@@ -213,9 +231,7 @@ public final class BoltSnapshot implements OpenReaders.Reader {
                 written = true;
             }
         } else if (current.next()) {
-            writer.put(
-                    current.key(),
-                    EtcdRecords.value(view, buckets.get(nextBucket - 1).bucket(), current.key(), current.value()));
+            writer.put(current.key(), etcdValue(buckets.get(nextBucket - 1).bucket(), current));
         } else {
             current.close();
             records = null;

@@ -136,6 +136,15 @@ public final class Bench implements Callable<Integer> {
     private boolean managed;
 
     @Option(
+            names = "--standby",
+            arity = "0..1",
+            fallbackValue = "500000x2048",
+            paramLabel = "KEYSxBYTES",
+            description = "measure instead a standby of etcd. --only selects from follow (against etcdctl"
+                    + " make-mirror) and takeover (against an import, with a store of ${FALLBACK-VALUE})")
+    private Optional<StoreSize> standby = Optional.empty();
+
+    @Option(
             names = "--store-mib",
             split = ",",
             description = "with --managed: the sizes of the store for repair (default: 0,256)")
@@ -228,6 +237,8 @@ public final class Bench implements Callable<Integer> {
             compareFairness(startActd, startEtcd, results);
         } else if (managed) {
             measureManaged(workDir, results);
+        } else if (standby.isPresent()) {
+            measureStandby(standby.get(), workDir, results);
         } else if (restart) {
             RestartBenchmark.compare(startActd, startEtcd, out);
         } else {
@@ -418,6 +429,16 @@ public final class Bench implements Callable<Integer> {
             try (var cluster = starter.start(5)) {
                 results.add("managed-repair", new RepairBenchmark(cluster).run(mib));
             }
+        }
+    }
+
+    private void measureStandby(StoreSize size, Path workDir, ResultsFile results) throws Exception {
+        var benchmark = new StandbyBenchmark(actd, etcd, members, workDir);
+        for (int run = 0; run < runs; run++) {
+            if (only.matcher("follow").find()) {
+                results.add("standby-follow", benchmark.follow(warmUpOption.orElse(15), secondsOption.orElse(10)));
+            }
+            if (only.matcher("takeover").find()) results.add("standby-takeover", benchmark.takeover(size));
         }
     }
 

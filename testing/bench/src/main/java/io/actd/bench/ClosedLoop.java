@@ -18,10 +18,16 @@ record ClosedLoop<Q>(String name, MethodDescriptor<Q, ?> method, LongFunction<Q>
         implements Workload {
     @Override
     public Sample run(ServerUnderTest target, int seconds) throws Exception {
-        try (var measurement = new Measurement(target)) {
-            return measurement.run(seconds, endNanos -> send(measurement, endNanos));
+        try {
+            return runWithoutCompaction(target, seconds);
         } finally {
             Workloads.compact(target);
+        }
+    }
+
+    Sample runWithoutCompaction(ServerUnderTest target, int seconds) throws Exception {
+        try (var measurement = new Measurement(target)) {
+            return measurement.run(seconds, endNanos -> send(measurement, endNanos));
         }
     }
 

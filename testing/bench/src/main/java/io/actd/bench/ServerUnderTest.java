@@ -13,6 +13,8 @@ import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
@@ -284,8 +286,26 @@ final class ServerUnderTest implements AutoCloseable {
     void awaitServing(int member) {
         Polling.await(name + " serves", TIMEOUT, Duration.ofMillis(20), () -> {
             checkAlive();
-            return Optional.of(clientPorts.get(member)).filter(port -> Ports.isOpen(port) && (tls || acceptsPut(port)));
+            return Optional.of(clientPorts.get(member))
+                    .filter(port -> Ports.isOpen(port) && (tls || (isStandby() ? follows(port) : acceptsPut(port))));
         });
+    }
+
+    private boolean isStandby() {
+        return commonFlags.stream().anyMatch(flag -> flag.startsWith("--standby-of="));
+    }
+
+    /** Whether a standby has its first copy, and has verified it. */
+    private static boolean follows(int port) {
+        try {
+            return call(port, ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance())
+                            .getStandby()
+                            .getState()
+                            .getVerifiedRevision()
+                    > 0;
+        } catch (StatusRuntimeException notYet) {
+            return false;
+        }
     }
 
     private static boolean acceptsPut(int port) {

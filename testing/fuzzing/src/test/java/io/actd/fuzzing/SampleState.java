@@ -95,7 +95,7 @@ public final class SampleState {
     }
 
     /** Also removes the compacted records. */
-    static void flush(StateMachine state) {
+    public static void flush(StateMachine state) {
         state.flush();
         for (var run = state.view().store().compactor().nextRunnable();
                 run != null;

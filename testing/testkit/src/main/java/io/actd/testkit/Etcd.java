@@ -18,14 +18,19 @@ public final class Etcd {
      * The absolute path of {@code etcd}, {@code etcdctl} or {@code etcdutl}. Skips the calling test if it is not built.
      */
     public static String binary(String name) {
+        return binary(VERSION, name);
+    }
+
+    /** Like {@link #binary(String)}, for another release. {@code ./check} builds those that a selected test names. */
+    public static String binary(String version, String name) {
         // Tests run in their module's directory, which is one or two levels below the root.
         var root = Path.of(Files.exists(Path.of("../bin/actd")) ? ".." : "../..");
-        var binary = root.resolve("target/etcd-" + VERSION)
+        var binary = root.resolve("target/etcd-" + version)
                 .resolve(name)
                 .toAbsolutePath()
                 .normalize();
         Assumptions.assumeTrue(
-                Files.isExecutable(binary), "etcd is not built: install Go and run testing/bench/get-etcd");
+                Files.isExecutable(binary), "etcd is not built: install Go and run testing/bench/get-etcd " + version);
         return binary.toString();
     }
 }

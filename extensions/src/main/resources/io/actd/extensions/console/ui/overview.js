@@ -71,6 +71,7 @@ export function Overview() {
     ${findings && html`<div class="findings">${findings.map(finding => html`<${Finding} ...${finding} members=${members} />`)}</div>`}
     ${status.managed?.settings.paused && html`
       <p id="paused" class="notice warn"><b>Paused</b> Failed voters are not replaced until you run <span class="mono">actdctl cluster resume</span>.</p>`}
+    ${status.standby && !status.standby.state.promoted_revision && html`<${Standby} ...${status.standby} />`}
     <${Members} status=${status} />
     ${status.managed && html`<${Settings} ...${status.managed.settings} />`}
     <${Loaded} query=${query}>${({ samples, events, unix_millis }) => html`
@@ -85,6 +86,13 @@ const Finding = ({ check, critical, summary, evidence, advice, commands, members
   <p class="muted">${advice}</p>
   ${commands?.map(command => html`<code class="mono">${command}</code>`)}
 </section>`;
+
+function Standby({ state: { source, phase, verified_revision, verified_unix_millis }, lag_revisions = 0, lag_millis = 0 }) {
+  const hashes = verified_revision ? `last agreed at revision ${count(verified_revision)}, ${time(verified_unix_millis)}` : 'have not been compared yet';
+  const summary = `of ${source.replaceAll(',', ', ')}, ${phase.toLowerCase()}. It accepts no writes.
+    The lag is ${plural(Number(lag_revisions), 'revision')} and ${(lag_millis / 1000).toFixed(1)} s. The hashes ${hashes}.`;
+  return html`<p id="standby" class="notice"><b>Standby</b> ${summary}</p>`;
+}
 
 function Members({ status }) {
   const newest = Math.max(...status.members.map(({ applied_index = 0 }) => applied_index));

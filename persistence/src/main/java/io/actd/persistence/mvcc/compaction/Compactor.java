@@ -29,7 +29,7 @@ public final class Compactor {
     final Environment environment;
     final KeyIndex index;
     /** The revision of the {@link RevisionRecords#retainPlaceholder retained placeholder}, or -1. */
-    public final long placeholderRevision;
+    public volatile long placeholderRevision;
 
     final StoreSpace space;
     final IndexCheckpoint checkpoint;

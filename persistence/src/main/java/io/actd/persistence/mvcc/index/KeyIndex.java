@@ -2,6 +2,7 @@ package io.actd.persistence.mvcc.index;
 
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.RecordCodec;
+import io.actd.persistence.mvcc.revision.KeyChange;
 import io.actd.persistence.mvcc.revision.KeyValueDecoder;
 import java.util.Objects;
 import java.util.function.Function;
@@ -88,6 +89,11 @@ public final class KeyIndex {
                 existing -> existing == null
                         ? KeyHistory.created(main, sub, baseBytes, liveBytes, lease)
                         : existing.put(main, sub, baseBytes, liveBytes, lease));
+    }
+
+    /** Adds a stored put, or the deletion of a live key. Writer only. */
+    public void add(KeyChange stored) {
+        change(stored.key(), existing -> Objects.requireNonNull(KeyHistory.with(stored, existing)));
     }
 
     /** Adds the deletion of a live key. Writer only. */

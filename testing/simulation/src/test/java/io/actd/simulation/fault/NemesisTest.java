@@ -44,8 +44,8 @@ class NemesisTest {
                 .matcher(Files.readString(Path.of("../../docs/design/failpoints.md")))
                 .results()
                 .map(row -> row.group(1))
-                // The simulation has its own slow disks, and no data directories of etcd.
-                .filter(name -> !name.equals("wal-in-sync") && !name.startsWith("convert-"));
+                // The simulation has its own slow disks, no data directories of etcd, and no standby.
+                .filter(name -> !name.equals("wal-in-sync") && !name.matches("(convert|standby)-.*"));
         assertEquals(names.toList(), Nemesis.FAILPOINTS);
     }
 

@@ -1,0 +1,156 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandGroup;
+import io.actd.cli.common.PointInTime;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.StandbyChangeRequest;
+import io.actd.protocol.extension.StandbyChangeRequest.Action;
+import io.actd.protocol.extension.StandbyState.Phase;
+import java.time.Instant;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "standby",
+        description = "Shows a cluster that runs with --standby-of, and has it take over. Needs actd.",
+        subcommands = {
+            StandbyCommands.Status.class,
+            StandbyCommands.Promote.class,
+            StandbyCommands.Abort.class,
+            StandbyCommands.Finish.class,
+            StandbyCommands.Reseed.class
+        })
+final class StandbyCommands extends CommandGroup {
+    @Command(
+            name = "status",
+            description = {
+                "Shows the phase, the lag, and when the hashes last agreed.",
+                "",
+                "This is the view of the first reachable endpoint. The exit status is 1 unless the standby follows its source without a problem, or has taken over."
+            })
+    static final class Status extends ClientCommand {
+        @Override
+        void run() {
+            requireArgs(0, 0, "standby status takes no arguments");
+            requireFormat("simple", "json");
+            var cluster = new StatusClient(flags().settings())
+                    .call(ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance());
+            if (!cluster.hasStandby()) throw CommandException.error(EtcdError.NOT_A_STANDBY.text());
+            var status = cluster.getStandby();
+            var state = status.getState();
+            var phase = state.getPhase().name().toLowerCase(Locale.ROOT);
+            var problem = state.getProblem().isEmpty() ? status.getSourceError() : state.getProblem();
+            boolean promoted = state.getPromotedRevision() > 0;
+            if (!promoted && (state.getPhase() != Phase.FOLLOWING || !problem.isEmpty())) {
+                exitStatus = CommandException.ERROR;
+            }
+            if (format().equals("json")) {
+                println(GoJson.object(status, true)
+                        .put("state", GoJson.object(state, true).put("phase", phase)));
+                return;
+            }
+            printLine("Source", state.getSource());
+            printLine("Phase", phase);
+            printLine("Progress", state.getProgress());
+            printLine(
+                    "Revision",
+                    cluster.getHeader().getRevision()
+                            + (promoted ? ", took over at " + state.getPromotedRevision() : ""));
+            if (!promoted) {
+                printLine(
+                        "Lag",
+                        String.format(
+                                Locale.ROOT,
+                                "%d revisions, %.1f s",
+                                status.getLagRevisions(),
+                                status.getLagMillis() / 1e3));
+            }
+            printLine(
+                    "Hashes",
+                    state.getVerifiedRevision() == 0
+                            ? "not compared yet"
+                            : "agreed at revision " + state.getVerifiedRevision() + ", "
+                                    + PointInTime.text(Instant.ofEpochMilli(state.getVerifiedUnixMillis())));
+            printLine("Problem", problem);
+        }
+
+        private void printLine(String name, String value) {
+            if (!value.isEmpty()) println("%-10s%s".formatted(name + ":", value));
+        }
+    }
+
+    abstract static class Change extends ClientCommand {
+        @Option(names = "--dry-run", description = "runs only the checks")
+        boolean dryRun;
+
+        final void send(Action action, StandbyChangeRequest.Builder request) {
+            requireArgs(0, 0, "this command takes no arguments");
+            requireFormat("simple", "json");
+            var response = client().call(
+                            ExtensionGrpc.getStandbyChangeMethod(),
+                            request.setAction(action).setDryRun(dryRun).build(),
+                            flags().scanTimeout());
+            printFormatted(response, () -> response.getNotesList().forEach(this::println));
+        }
+    }
+
+    @Command(
+            name = "promote",
+            description = {
+                "Takes over from the source without losing a write.",
+                "",
+                "It compares the hashes, fences the source with the alarm CORRUPT, copies the last changes, and opens for writes. If it is interrupted, repeat it or run \"standby abort\"."
+            })
+    static final class Promote extends Change {
+        @Option(names = "--force", description = "takes over from a source that is lost, with its last writes")
+        boolean force;
+
+        @Option(names = "--bump-revision", description = "what --force adds to the revision (default 1000000000)")
+        long bumpRevision;
+
+        @Override
+        void run() {
+            if (bumpRevision != 0 && !force) throw badArguments("--bump-revision needs --force");
+            send(
+                    Action.PROMOTE,
+                    StandbyChangeRequest.newBuilder().setForce(force).setBumpRevision(bumpRevision));
+        }
+    }
+
+    @Command(name = "abort", description = "Gives up an interrupted takeover, so that the source accepts writes again.")
+    static final class Abort extends Change {
+        @Override
+        void run() {
+            send(Action.ABORT, StandbyChangeRequest.newBuilder());
+        }
+    }
+
+    @Command(
+            name = "finish",
+            description = {
+                "Declares that the former source is stopped for good.",
+                "",
+                "Until then, a lease that a client may still renew on the source does not expire."
+            })
+    static final class Finish extends Change {
+        @Option(names = "--force", description = "finishes although an address of the source accepts connections")
+        boolean force;
+
+        @Override
+        void run() {
+            send(Action.FINISH, StandbyChangeRequest.newBuilder().setForce(force));
+        }
+    }
+
+    @Command(name = "reseed", description = "Discards the data of the standby, and copies the source again.")
+    static final class Reseed extends Change {
+        @Override
+        void run() {
+            send(Action.RESEED, StandbyChangeRequest.newBuilder());
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.actd.extensions.doctor;
+
+import io.actd.protocol.extension.StandbyStatus;
+import java.time.Duration;
+
+/** The checks of a cluster that is the standby of another one. */
+record StandbyChecks(StandbyStatus status, long unixMillis, Findings found) {
+    private static final Duration MAX_LAG = Duration.ofSeconds(30);
+
+    void run() {
+        var state = status.getState();
+        switch (state.getPhase()) {
+            case SEEDING, CLEARING ->
+                found.add("standby-seeding", "The standby has no complete copy yet")
+                        .setEvidence(evidence(state.getProgress()))
+                        .setAdvice(
+                                "It serves no data until the copy is complete. If the source was replaced meanwhile, seed it again.");
+            case FOLLOWING -> {
+                if (status.getLagMillis() < MAX_LAG.toMillis()
+                        && state.getProblem().isEmpty()) return;
+                found.add("standby-behind", "The standby is behind its source")
+                        .setEvidence(evidence(lag()))
+                        .setAdvice(
+                                "It catches up by itself once the cause is gone, unless the source compacts the missing revisions first.");
+            }
+            case STOPPED ->
+                found.add("standby-stopped", "The standby has stopped following its source")
+                        .setCritical(true)
+                        .setEvidence(evidence(lag()))
+                        .setAdvice(
+                                "It keeps its data, which the source may have lost. Save a snapshot if you need that data, and then run \"actdctl standby reseed\".");
+            case FENCING, ABORTING ->
+                found.add("standby-takeover", "A takeover is not complete, so neither side may accept writes")
+                        .setCritical(true)
+                        .setEvidence(evidence(lag()))
+                        .setAdvice(
+                                "Unless it is still running, repeat \"actdctl standby promote\", or run \"actdctl standby abort\".");
+            case PROMOTED ->
+                found.add("standby-unfinished", "Leases that may be alive on the former source do not expire")
+                        .setEvidence(
+                                evidence("This cluster took over at revision " + state.getPromotedRevision() + "."))
+                        .setAdvice("Move all clients here, stop the source for good, and then finish the takeover.")
+                        .addCommands("actdctl standby finish");
+            case NONE, FINISHED, UNRECOGNIZED -> {}
+        }
+    }
+
+    private String lag() {
+        long verified = status.getState().getVerifiedUnixMillis();
+        return "The lag is " + status.getLagRevisions() + " revisions and " + Findings.duration(status.getLagMillis())
+                + ". The hashes "
+                + (verified == 0
+                        ? "have not agreed yet."
+                        : "last agreed " + Findings.duration(unixMillis - verified) + " ago.");
+    }
+
+    private String evidence(String details) {
+        var state = status.getState();
+        var problem = state.getProblem().isEmpty() ? status.getSourceError() : state.getProblem();
+        return ("The source is " + state.getSource() + ". " + details).strip()
+                + (problem.isEmpty() ? "" : " Problem: " + problem);
+    }
+}

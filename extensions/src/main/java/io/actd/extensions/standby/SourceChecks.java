@@ -1,0 +1,122 @@
+package io.actd.extensions.standby;
+
+import com.google.common.base.Throwables;
+import io.actd.actors.member.MemberConfig;
+import io.actd.grpc.client.Channels;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
+import io.actd.persistence.environment.DiskSpace;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.wal.Wal;
+import io.actd.protocol.ByteSizes;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthRoleListRequest;
+import io.actd.protocol.api.StandbyUpdate;
+import io.actd.statemachine.StateView;
+import io.actd.statemachine.auth.AuthState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks that this member may read the source, and has room for it. The methods throw
+ * {@link StandbyException.TooLarge}.
+ */
+record SourceChecks(MemberConfig config, Environment environment) {
+    private static final Logger log = LoggerFactory.getLogger(SourceChecks.class);
+
+    /** The least heap that a key takes in the index. */
+    private static final int KEY_BYTES = 25;
+
+    /** What a stored key-value may have beyond the request that has put it. */
+    private static final int RECORD_OVERHEAD_BYTES = 64;
+
+    /** Fails the start of a member without data. A source that does not respond only delays the seeding. */
+    void beforeFirstStart(StandbySettings settings) {
+        if (Wal.exists(environment.disk(), config.walDir())) return;
+        try (var source = new SourceClient(settings)) {
+            if (settings.endpoints().stream().anyMatch(Channels::usesTls)) {
+                settings.tls().context();
+            }
+            source.onAnyMember(source::header);
+            beforeSeeding(source, 0);
+        } catch (IOException | RuntimeException e) {
+            var reason = "cannot copy " + settings.source() + ": " + StandbyException.reason(e);
+            if (e instanceof RpcException denied
+                    && (denied.is(EtcdError.PERMISSION_DENIED) || denied.is(EtcdError.USER_EMPTY))) {
+                reason += "; --standby-user or --standby-cert must name a user with the root role";
+            }
+            if (!isUnanswered(e)) throw new UncheckedIOException(reason, new IOException(reason));
+            log.warn("{}; waiting for the source", reason);
+        }
+    }
+
+    private static boolean isUnanswered(Exception failure) {
+        if (Throwables.getCausalChain(failure).stream().anyMatch(SSLException.class::isInstance)) return false;
+        return (failure instanceof RpcException call && call.isUnanswered())
+                || (failure instanceof RpcClient.AuthenticationException login && login.isUnanswered());
+    }
+
+    /** @param copiedBytes the size of what an earlier attempt has copied */
+    void beforeSeeding(SourceClient source, long copiedBytes) {
+        // Like a snapshot, this needs the root role.
+        source.client().call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
+        var status = source.status();
+        long bytes = status.getDbSizeInUse();
+        rejectIf(
+                config.quotaBytes() > 0 && bytes > config.quotaBytes(),
+                "the source has " + ByteSizes.text(bytes) + " of data, but --quota-backend-bytes allows only "
+                        + ByteSizes.text(config.quotaBytes()));
+        requireDiskSpace(status.getDbSize() + Math.max(0, bytes - copiedBytes));
+        long keys = source.keyCount(0);
+        rejectIf(
+                keys > environment.memory().of(Budget.STATE).limitBytes() / KEY_BYTES,
+                "the heap is too small for the source's " + keys + " keys: raise -Xmx in ACTD_JAVA_OPTS");
+    }
+
+    void requireDiskSpace(long bytes) {
+        long missing = DiskSpace.of(environment.disk(), config.dataDir(), config.diskReserveBytes())
+                .missingFor(bytes);
+        rejectIf(
+                missing > 0,
+                "a copy of the source needs " + ByteSizes.text(missing) + " more free space in " + config.dataDir());
+    }
+
+    void requireEntrySize(String what, long bytes) {
+        if (bytes - RECORD_OVERHEAD_BYTES <= config.maxRequestBytes()) return;
+        throw new StandbyException.TooLarge(
+                "the source has " + what + " of " + bytes + " bytes: raise --max-request-bytes on the standby");
+    }
+
+    /** Requires room for more keys or leases. */
+    void requireRoom(StateView state, long bytes) {
+        rejectIf(state.maintenance().exceedsQuota(bytes), "the standby is full: raise --quota-backend-bytes");
+        rejectIf(state.alarms().any(AlarmType.NOSPACE), "the standby has the alarm NOSPACE");
+        rejectIf(
+                environment.memory().of(Budget.STATE).isFull(),
+                "the heap of the standby is full: raise -Xmx in ACTD_JAVA_OPTS");
+    }
+
+    void requireRoom(StandbyUpdate.Users users) {
+        requireEntrySize("users and roles", users.getSerializedSize());
+        int items = users.getUsersList().stream()
+                        .mapToInt(user -> 1 + user.getRolesCount())
+                        .sum()
+                + users.getRolesList().stream()
+                        .mapToInt(role -> 1 + role.getKeyPermissionCount())
+                        .sum();
+        rejectIf(
+                AuthState.heapBytes(users, items)
+                        > environment.memory().of(Budget.AUTH).limitBytes(),
+                "the heap is too small for the source's users and roles: raise -Xmx in ACTD_JAVA_OPTS");
+    }
+
+    private static void rejectIf(boolean tooLarge, String reason) {
+        if (tooLarge) throw new StandbyException.TooLarge(reason);
+    }
+}

@@ -1,0 +1,30 @@
+package io.actd.extensions.standby;
+
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.extension.StandbyChangeRequest;
+import io.actd.protocol.extension.StandbyChangeResponse;
+import io.actd.protocol.extension.StandbyState.Phase;
+import io.actd.requests.Call;
+import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.RootOperation;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Runs a {@link Takeover}. It goes on if its client disconnects, so that it does not leave the source fenced. */
+record StandbyChange(StandbyChangeRequest request, Supplier<StandbyTasks> tasks) implements Procedure, RootOperation {
+    @Override
+    public Policy policy() {
+        return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.STANDBY, BlockedBy.NONE, Idempotence.NONE)
+                .with(Consistency.LINEARIZABLE);
+    }
+
+    @Override
+    public CompletionStage<StandbyChangeResponse> execute(Call call) {
+        EtcdError.NOT_A_STANDBY.throwIf(StandbyTable.of(call.state()).state().getPhase() == Phase.NONE);
+        return tasks.get().run(request).thenApply(notes -> StandbyChangeResponse.newBuilder()
+                .setHeader(call.state().header())
+                .addAllNotes(notes)
+                .build());
+    }
+}

@@ -1,0 +1,82 @@
+package io.actd.extensions.standby;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Joiner;
+import io.actd.extensions.Flags;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.TlsOptions;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The flags of a standby.
+ *
+ * @param endpoints of the source; empty without {@code --standby-of}
+ */
+record StandbySettings(
+        List<URI> endpoints,
+        TlsOptions tls,
+        String user,
+        @Nullable Path passwordFile,
+        Duration hashInterval) {
+    /** The timeout for connecting to the source, and for its short calls. */
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    static StandbySettings of(Flags flags) {
+        return new StandbySettings(
+                flags.urls("standby-of").stream()
+                        .map(url -> RpcClient.endpoint(url.text(), true))
+                        .toList(),
+                new TlsOptions(
+                        path(flags, "standby-cacert"), path(flags, "standby-cert"), path(flags, "standby-key"), false),
+                flags.text("standby-user"),
+                path(flags, "standby-password-file"),
+                flags.duration("standby-hash-interval"));
+    }
+
+    private static @Nullable Path path(Flags flags, String name) {
+        return flags.optional(name).map(Path::of).orElse(null);
+    }
+
+    void validate() {
+        checkArgument(
+                endpoints.stream().allMatch(url -> url.getScheme().startsWith("http")),
+                "--standby-of takes only http and https URLs");
+        checkArgument(
+                (tls.certificate() == null) == (tls.key() == null),
+                "--standby-cert and --standby-key must be set together");
+        checkArgument(
+                user.isEmpty() == (passwordFile == null),
+                "--standby-user and --standby-password-file must be set together");
+        checkArgument(hashInterval.isPositive(), "--standby-hash-interval must be positive");
+    }
+
+    boolean isEnabled() {
+        return !endpoints.isEmpty();
+    }
+
+    /** Returns the URLs of the source, separated by commas. */
+    String source() {
+        return Joiner.on(',').join(endpoints);
+    }
+
+    /** Returns a client for one member of the source, which connects at its first call. Reads the password. */
+    RpcClient newClient(URI endpoint) {
+        try {
+            var password = passwordFile == null
+                    ? ""
+                    : CharMatcher.anyOf("\r\n").trimTrailingFrom(Files.readString(passwordFile));
+            return new RpcClient(
+                    new RpcClient.Settings(List.of(endpoint), tls, Duration.ZERO, TIMEOUT, user, password, ""));
+        } catch (IOException e) {
+            throw new StandbyException("cannot read --standby-password-file: " + e);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.actd.multijvm.standby;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.testkit.ExternalMember;
+import io.actd.testkit.Ports;
+import io.actd.testkit.Programs;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** One node of Patroni with Debian's PostgreSQL. */
+final class Patroni implements AutoCloseable {
+    private static final int TTL_SECONDS = 30;
+    private static final int LOOP_SECONDS = 2;
+
+    private final int restPort = Ports.free();
+    private final String store;
+    private final ExternalMember process;
+
+    /** @param store {@code host:port} of a proxy in front of etcd or actd */
+    Patroni(Path directory, String store) throws IOException {
+        this.store = store;
+        Programs.require("pg_createcluster");
+        var binaries = new File("/usr/lib/postgresql").listFiles()[0] + "/bin";
+        var config = Files.writeString(directory.resolve("patroni.yml"), """
+                scope: test
+                name: first
+                etcd3: {hosts: "%s", use_proxies: true}
+                restapi: {listen: "127.0.0.1:%d", connect_address: "127.0.0.1:%<d"}
+                bootstrap:
+                  dcs: {ttl: %d, loop_wait: %d, retry_timeout: 10}
+                  initdb: [no-sync, {locale: C}]
+                postgresql:
+                  listen: 127.0.0.1:%d
+                  connect_address: 127.0.0.1:%<d
+                  bin_dir: %s
+                  data_dir: %s/data
+                  pgpass: %<s/pgpass
+                  parameters: {unix_socket_directories: "%<s", shared_buffers: 16MB}
+                  authentication: {superuser: {username: postgres}, replication: {username: copier}}
+                """.formatted(
+                        store, restPort, TTL_SECONDS, LOOP_SECONDS, Ports.free(), binaries, directory));
+        var command = new ArrayList<>(List.of(
+                "env", "--chdir=" + directory, Programs.require("patroni").toString(), config.toString()));
+        if (System.getProperty("user.name").equals("root")) { // as which PostgreSQL refuses to run
+            Files.setOwner(
+                    directory,
+                    directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("postgres"));
+            command.addAll(0, List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"));
+        }
+        process = new ExternalMember(command, Map.of(), directory.resolve("patroni.log"));
+    }
+
+    /** Returns the start time of PostgreSQL and the leader key, one of which changes if the primary is demoted. */
+    List<Object> awaitPrimary() throws IOException {
+        process.log().await("the leader with the lock", Await.TIMEOUT);
+        try (var client = EtcdClient.connect(store);
+                var status = URI.create("http://127.0.0.1:" + restPort + "/primary")
+                        .toURL()
+                        .openStream()) {
+            return List.of(
+                    new ObjectMapper().readTree(status).required("postmaster_start_time"),
+                    client.get("/service/test/leader").getKvs(0));
+        }
+    }
+
+    /** Waits for so many of Patroni's loops that its lease would have expired without them. */
+    void awaitRenewalsForOneTtl() {
+        Await.count("loops of Patroni", loops() + TTL_SECONDS / LOOP_SECONDS + 1, this::loops);
+    }
+
+    String log() {
+        return process.log().tail(100_000);
+    }
+
+    private long loops() {
+        return log().lines()
+                .filter(line -> line.contains("the leader with the lock"))
+                .count();
+    }
+
+    /** Only a graceful stop also ends PostgreSQL. */
+    @Override
+    public void close() {
+        if (process.isAlive()) process.terminate();
+        process.close();
+    }
+}

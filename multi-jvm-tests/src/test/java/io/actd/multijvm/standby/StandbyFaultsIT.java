@@ -1,0 +1,209 @@
+package io.actd.multijvm.standby;
+
+import static io.actd.multijvm.client.EtcdClient.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import io.actd.persistence.testkit.FailpointSchedule;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.extension.StandbyChangeRequest.Action;
+import io.actd.protocol.extension.StandbyState.Phase;
+import io.actd.testkit.MemberFlags;
+import io.actd.testkit.TcpProxy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Sources that are hard to follow, or cannot be followed. */
+@Tag("rotating")
+class StandbyFaultsIT extends StandbyTestBase {
+    private static final Map<String, String> SMALL_HEAP =
+            Map.of("ACTD_JAVA_OPTS", "-Xmx128m -XX:MaxDirectMemorySize=64m -XX:TieredStopAtLevel=1");
+
+    @Test
+    void sourceWithAnotherHistory_stopsTheStandbyUntilItIsSeededAgain() throws IOException {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        try (var link = new TcpProxy(urls(source))) {
+            etcd.put("a", "old");
+            var snapshot = snapshot(etcd);
+            startStandby(3, "--standby-of=" + link.url(), "--standby-hash-interval=2s");
+            etcd.put("a", "1");
+            etcd.put("b", "1");
+
+            // Only the hash can tell, because the last revision is the same.
+            diverge(link, "has the hash", () -> {
+                restoreSource(snapshot, "");
+                etcd.put("a", "2");
+                etcd.put("b", "1");
+            });
+            diverge(link, "its revision 4 differs", () -> {
+                restoreSource(snapshot, "");
+                for (int i = 0; i < 5; i++) etcd.put("c", "1");
+            });
+            diverge(link, "has gone back", () -> restoreSource(snapshot, ""));
+            diverge(link, "has compacted", () -> restoreSource(snapshot, " --bump-revision=1000 --mark-compacted"));
+            diverge(link, "was replaced", () -> restoreSource(snapshot, " --initial-cluster-token=other"));
+
+            // A member without a disk must not replay the histories that were discarded.
+            var wiped = standby.follower();
+            wiped.kill9();
+            fails("does not respond", () -> change(standby.leader(), Action.RESEED));
+            Servers.delete(wiped.config().dataDir());
+            wiped.restart();
+            etcd.put("d", "1");
+            awaitEqualContents();
+        }
+    }
+
+    private void restoreSource(Path snapshot, String flags) {
+        var etcd = source.member(0);
+        etcd.kill9();
+        Servers.delete(etcd.config().dataDir());
+        restore(snapshot, etcd.config(), flags);
+        etcd.restart();
+    }
+
+    private void diverge(TcpProxy link, String reason, Runnable change) throws IOException {
+        awaitEqualContents();
+        var before = Contents.of(standby.member(0));
+        link.rejectConnections();
+        change.run();
+        link.acceptConnections();
+        assertContains(reason, awaitPhase(Phase.STOPPED).getState().getProblem());
+        assertEquals(before, Contents.of(standby.member(0)));
+        fails("its phase is stopped", () -> change(standby.member(0), Action.PROMOTE));
+        succeeds(actdctl(standby.member(0), "standby reseed"));
+        awaitPhase(Phase.FOLLOWING);
+    }
+
+    @Test
+    void managedStandbyCrashesWhileItDiscardsItsData_isSeededAgain() {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        etcd.put("a", "1");
+        var configs = servers.configureCluster(ServerUnderTest.ACTD, 3);
+        var flags = MemberFlags.managed(
+                List.of("m1", "m2", "m3"),
+                configs.stream().map(ServerConfig::peerUrl).toList(),
+                servers.newDirectory());
+        var crashing = startStandby(configs.stream()
+                .map(config -> config.in("", config.name(), flags.toArray(String[]::new))
+                        .with("--standby-of=" + urls(source))
+                        .withEnvironment(
+                                config.name().equals("m1")
+                                        ? FailpointSchedule.environment("standby-reset-after-rename=halt")
+                                        : Map.of()))
+                .toList());
+        change(crashing, Action.RESEED);
+        crashing.awaitExit();
+        crashing.relaunch(crashing.config().withEnvironment(Map.of()));
+        awaitPhase(Phase.FOLLOWING);
+        etcd.put("a", "2");
+        awaitEqualContents();
+    }
+
+    @Test
+    void sourceDeletesAndCompactsDuringAnInterruptedSeeding_copyIsEqual() {
+        try (var client = startSource(ServerUnderTest.ETCD, 1).connect()) {
+            fill(client, 20_000, 100, 1000);
+            var config = configureStandby(1, Map.of()).getFirst();
+            var actd = servers.launch(config.withEnvironment(FailpointSchedule.environment("wal-in-sync=sleep(200)")))
+                    .awaitReady();
+            Await.until("a part is copied", () -> actd.puts() > 10);
+            actd.kill9();
+            assertFalse(actd.log().tail(100).contains("is following"));
+            client.delete("key/00000001");
+            client.put("key/00000002", "updated");
+            client.delete("key/00000003");
+            client.compact(
+                    client.put("key/00000003", "created again").getHeader().getRevision());
+            client.put("key/00000001", "created after the compaction");
+            client.delete("key/00000004");
+            client.put("later", "");
+            startStandby(List.of(config));
+            awaitEqualContents();
+            try (var copy = standby.member(0).connect()) {
+                long compacted = client.hashKv(0).getCompactRevision();
+                assertEquals(19_999, copy.all(compacted).getCount());
+            }
+        }
+    }
+
+    @Test
+    void narrowOrSilentLink_onlyDelaysTheStandby() throws IOException {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        var link = new AtomicReference<>(new TcpProxy.Link());
+        try (var proxy = new TcpProxy(urls(source), socket -> Optional.of(new TcpProxy.Route(link.get(), link.get())));
+                var client = etcd.connect()) {
+            link.get().shape(Duration.ofMillis(30), 500_000);
+            fill(client, 100, 100, 3000);
+            var actd = startStandby(1, "--standby-of=" + proxy.url());
+            actd.log().await("downloading a snapshot of the source: ", Await.TIMEOUT);
+            fill(client, 100, 100, 10_000); // this revision takes longer than any timeout
+            awaitEqualContents();
+            link.getAndSet(new TcpProxy.Link()).block(); // the open connections never deliver anything again
+            client.put("a", "1");
+            awaitStatus("a lag", status -> status.getLagMillis() > 3000);
+            awaitEqualContents();
+        }
+    }
+
+    @Test
+    void deleteOfAMillionKeysAndLargeBacklog_fitASmallHeap() {
+        var etcd = startSource(
+                ServerUnderTest.ETCD, 1, "--max-txn-ops=10000", "--unsafe-no-fsync", "--election-timeout=10000");
+        try (var client = etcd.connect()) {
+            fill(client, 1_000_000, 10_000, 0);
+            var actd = startStandby(configureStandby(1, SMALL_HEAP));
+            var all = RangeRequest.newBuilder()
+                    .setKey(bytes("key/"))
+                    .setRangeEnd(bytes("key0"))
+                    .setCountOnly(true)
+                    .setSerializable(true)
+                    .build();
+            client.send(
+                    KVGrpc.getDeleteRangeMethod(),
+                    DeleteRangeRequest.newBuilder()
+                            .setKey(all.getKey())
+                            .setRangeEnd(all.getRangeEnd())
+                            .build());
+            assertEquals(0, Await.pollSlowly("the delete", () -> actd.tryCall(KVGrpc.getRangeMethod(), all)
+                    .map(RangeResponse::getCount)
+                    .filter(count -> count != 1_000_000)));
+            long revision = etcd.put("a", "1").getHeader().getRevision();
+            Await.count("revisions", revision - 1, actd::puts);
+            actd.terminate();
+            fill(client, 200, 1, 1_000_000); // etcd sends these in one message
+            Await.count("revisions", revision + 199, actd.restart()::puts);
+            awaitEqualContents();
+        }
+    }
+
+    @Test
+    void sourceOutgrowsALimit_standbyNamesItAndContinuesOnceItIsRaised() {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        var actd = startStandby(1, "--max-request-bytes=1000");
+        etcd.put("a", "x".repeat(2000));
+        awaitStatus("the problem", status -> status.getState().getProblem().contains("raise --max-request-bytes"));
+        try (var client = actd.connect()) {
+            fails("may lack changes", () -> client.get("a"));
+        }
+        fails("standby-behind", actdctl(actd, "doctor"));
+        actd.terminate();
+        actd.relaunch(actd.config().with("--max-request-bytes=3000"));
+        awaitEqualContents();
+        awaitStatus("no problem", status -> status.getState().getProblem().isEmpty());
+    }
+}

@@ -1,0 +1,205 @@
+package io.actd.multijvm.standby;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Certificates;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import io.actd.protocol.extension.StandbyChangeRequest.Action;
+import io.actd.protocol.extension.StandbyState.Phase;
+import io.actd.testkit.ExternalMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What {@code docs/operations/standby.md} promises while nothing fails, and its errors for bad input. */
+class StandbyIT extends StandbyTestBase {
+    private static final long TTL_SECONDS = 6;
+
+    @Test
+    @Tag("slow")
+    void standbyOfEtcd_servesReadsAndTakesOver() throws Exception {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        try (var old = etcd.connect();
+                var renewals = Executors.newSingleThreadScheduledExecutor()) {
+            fill(old, 2000, 100, 100);
+            old.compact(old.delete("key/00000007").getHeader().getRevision());
+            var actd = startStandby(1, "--auto-compaction-retention=1s");
+            try (var client = actd.connect();
+                    var watch = client.watch()) {
+                long first = old.put("a", "first").getHeader().getRevision();
+                watch.createForAll(first);
+                for (int i = 0; i < 50; i++) {
+                    old.put("a", "" + i);
+                    assertEquals("" + i, actd.get("a"));
+                }
+                putLeased(old, "stays", 1, TTL_SECONDS);
+                renewals.scheduleWithFixedDelay(() -> old.keepAliveOnce(1), 0, 200, TimeUnit.MILLISECONDS);
+                putLeased(old, "leaves", 2, TTL_SECONDS);
+                var leaves = renewals.scheduleWithFixedDelay(() -> old.keepAliveOnce(2), 0, 200, TimeUnit.MILLISECONDS);
+                fails("write to its source " + urls(source), () -> client.put("a", "b"));
+                fails("is a standby", etcdctl(actd, "lease keep-alive --once 1"));
+                awaitEqualContents();
+                awaitStatus("equal hashes", status -> status.getState().getVerifiedRevision() > 0);
+                assertContains("Lag:      0 revisions", succeeds(actdctl(actd, "standby status")));
+                assertContains(
+                        "actd_standby_phase{phase=\"following\"} 1", succeeds("curl -s " + urls(standby) + "/metrics"));
+                assertContains("dry run", succeeds(actdctl(actd, "standby promote --dry-run")));
+                old.put("a", "last");
+
+                assertContains("accepts writes", succeeds(actdctl(actd, "standby promote")));
+                fails("corrupt", () -> old.put("a", "lost"));
+                assertEquals("last", actd.get("a"));
+                long last = client.put("a", "new").getHeader().getRevision();
+                Await.until("one event for each revision", () -> watch.events(0).size() == last - first + 1);
+
+                // Neither lease is renewed here, but the holder of one still renews it on the fenced source.
+                leaves.cancel(false);
+                Await.until(
+                        "the abandoned lease expires",
+                        () -> client.get("leaves").getCount() == 0);
+                assertEquals(1, client.get("stays").getCount());
+                fails("standby-unfinished", actdctl(actd, "doctor"));
+                fails("still accepts connections", () -> change(actd, Action.FINISH));
+                fails("its phase is promoted", () -> change(actd, Action.ABORT));
+                renewals.shutdownNow();
+                etcd.kill9();
+                succeeds(actdctl(actd, "standby finish"));
+                Await.until("the other lease expires", () -> client.get("stays").getCount() == 0);
+            }
+            actd.kill9();
+            etcd.restart();
+            actd.restart().put("a", "after a restart with the old flag");
+            awaitPhase(Phase.FINISHED);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void sourceWithUsers_needsRootAndItsUsersApply() throws IOException {
+        var etcd = startSource(ServerUnderTest.ETCD, 1, "--bcrypt-cost=4", "--auth-token-ttl=2");
+        for (var command : List.of(
+                "put a 1",
+                "user add root:pw",
+                "user grant-role root root",
+                "user add ann:pw",
+                "role add all",
+                "role grant-permission all read a --from-key",
+                "user grant-role ann all",
+                "auth enable")) {
+            succeeds(etcdctl(etcd, command));
+        }
+        var file = Files.writeString(servers.newDirectory().resolve("password"), "wrong\n");
+        var password = "--standby-password-file=" + file;
+        assertFirstStartFails("authentication failed", "--standby-user=root", password);
+        Files.writeString(file, "pw\n");
+        assertFirstStartFails("must name a user with the root role", "--standby-user=ann", password);
+        assertFirstStartFails(
+                "--quota-backend-bytes allows only", "--standby-user=root", password, "--quota-backend-bytes=1000");
+
+        var actd = Members.start(servers, configureStandby(1, Map.of(), "--standby-user=root", password))
+                .member(0);
+        awaitSuccess(etcdctl(actd, "--user=ann:pw get a"));
+        fails("user name is empty", etcdctl(actd, "get a"));
+        fails("permission denied", etcdctl(actd, "--user=ann:pw get A"));
+        fails("permission denied", actdctl(actd, "--user=ann:pw standby promote"));
+        fails("is a standby", etcdctl(actd, "--user=root:pw auth disable"));
+        for (var command : List.of("user delete ann", "user add bob:other", "user grant-role bob all", "put a 2")) {
+            succeeds(etcdctl(etcd, "--user=root:pw " + command));
+        }
+        awaitSuccess(etcdctl(actd, "--user=bob:other get a"));
+        fails("authentication failed", etcdctl(actd, "--user=ann:pw get a"));
+        succeeds(actdctl(actd, "--user=root:pw standby promote"));
+        succeeds(etcdctl(actd, "--user=root:pw put a 3"));
+    }
+
+    private static void awaitSuccess(String line) {
+        Await.pollSlowly(line, () -> Optional.of(run(line)).filter(result -> result.exitCode() == 0));
+    }
+
+    private void assertFirstStartFails(String expected, String... flags) {
+        var member = servers.launch(configureStandby(1, Map.of(), flags).getFirst());
+        assertFalse(member.awaitReadyOrExit());
+        assertContains(expected, member.log().tail(5));
+        assertFalse(Files.exists(member.config().walDir()));
+    }
+
+    @Test
+    @Tag("rotating")
+    void sourceWithMutualTls_isFollowedOnlyWithItsCa() {
+        var plain = servers.configure(ServerUnderTest.ETCD);
+        source = Members.start(
+                servers,
+                List.of(plain.at(new ServerConfig.Address(
+                        "127.0.0.1", plain.clientPort(), plain.peerPort(), plain.peerPort(), true))));
+        assertFirstStartFails("--standby-cacert");
+        var actd = startStandby(1, Certificates.standbyFlags().toArray(String[]::new));
+        source.member(0).put("a", "1");
+        assertEquals("1", actd.get("a"));
+    }
+
+    @Test
+    @Tag("rotating")
+    void standbyOfActd_takesOverAndHandsBack() {
+        var first = startSource(ServerUnderTest.ACTD, 1);
+        first.put("a", "1");
+        var second = startStandby(1);
+        succeeds(actdctl(first, "put --ttl=15s expires 1"));
+        change(second, Action.PROMOTE);
+        fails("corrupt", () -> first.put("a", "lost"));
+        fails("the fence of a standby", actdctl(first, "doctor"));
+        second.put("a", "2");
+        try (var client = second.connect()) {
+            Await.pollSlowly("the lease expires", () -> Optional.of(client.get("expires"))
+                    .filter(found -> found.getCount() == 0));
+        }
+        first.terminate();
+        change(second, Action.FINISH);
+
+        first.relaunch(first.config().with("--standby-of=" + urls(standby)));
+        assertFalse(first.awaitReadyOrExit());
+        assertContains("belongs to a cluster that is not a standby", first.log().tail(10));
+        Servers.delete(first.config().dataDir());
+        source = standby;
+        var back = startStandby(List.of(first.config()));
+        awaitEqualContents();
+        change(back, Action.PROMOTE);
+        assertEquals("2", back.get("a"));
+        back.put("a", "3");
+    }
+
+    @Test
+    @Tag("rotating")
+    void historyAndBackupOfAStandby_haveEachRevisionOfEtcd() {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        etcd.put("app/a", "seeded");
+        var actd = startStandby(1);
+        var backup = servers.newDirectory();
+        var restored = servers.configureCluster(ServerUnderTest.ACTD, 1).getFirst();
+        try (var recorder = new ExternalMember(
+                List.of(actdctl(actd, "backup run " + backup).split(" ")),
+                Map.of(),
+                servers.newDirectory().resolve("backup.log"))) {
+            awaitSuccess("../bin/actdutl backup verify " + backup);
+            long revision = etcd.put("app/a", "wanted").getHeader().getRevision();
+            etcd.put("app/a", "later");
+            assertContains("seeded", succeeds(actdctl(actd, "history app/a")));
+            assertContains("wanted", succeeds(actdctl(actd, "diff app/ --from=" + revision)));
+            assertContains("app/", succeeds(actdctl(actd, "usage")));
+            awaitSuccess("../bin/actdutl backup restore " + backup + " --at=" + revision + restoreFlags(restored));
+        }
+        var member = servers.launch(restored).awaitReady();
+        assertEquals("wanted", member.get("app/a"));
+        member.put("app/a", "it is not a standby");
+    }
+}
