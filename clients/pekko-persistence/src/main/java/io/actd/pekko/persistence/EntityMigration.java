@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.SelectedSnapshot;
@@ -24,20 +25,48 @@ record EntityMigration(ActorSystem system, MigrationEndpoint source, MigrationEn
     /** A journal learns the highest sequence number of an entity without events when this is written and deleted. */
     private static final String PLACEHOLDER = "actd migration placeholder";
 
-    /** Returns the number of events that it has written. */
-    long copyEvents(LongFunction<Set<String>> tags) {
+    /** A check of the data has failed, as opposed to a plugin. */
+    static final class MismatchException extends IllegalStateException {
+        MismatchException(String problem) {
+            super(problem);
+        }
+    }
+
+    /** Throws if the target has anything that an interrupted copy would not have left there. Writes nothing. */
+    void checkTarget() {
+        long copied = target.highest(id);
+        if (copied > 0) {
+            long highest = source.highest(id);
+            check(copied <= highest, "the target ends at sequence number " + copied + ", but the source at " + highest);
+            compareEvents(copied, sequence -> {});
+        }
+        if (target.sharesSnapshotsWith(source)) return;
+        for (var copy = target.snapshot(id, Long.MAX_VALUE);
+                copy != null;
+                copy = target.snapshot(id, sequence(copy) - 1)) {
+            var original = source.snapshot(id, sequence(copy));
+            check(sequence(original) == sequence(copy), "only the target has snapshot " + sequence(copy));
+            check(
+                    original != null && same(original.snapshot(), copy.snapshot()),
+                    "source and target differ at snapshot " + sequence(copy));
+        }
+    }
+
+    /**
+     * Returns the number of events that it has written.
+     *
+     * @param onVerified gets the sequence number of each event that both sides have
+     */
+    long copyEvents(LongFunction<Set<String>> tags, LongConsumer onVerified) {
         long highest = source.highest(id);
         long copied = target.highest(id);
-        check(copied <= highest, "the target ends at sequence number " + copied + ", but the source at " + highest);
-        long existing = compareEvents(copied);
         long written = append(copied, highest, tags);
-        if (existing + written == 0 && highest > 0) {
+        if (compareEvents(highest, onVerified) == 0 && highest > 0) {
             check(!source.hasEvents(id), "the source's read journal returns no events, but its journal has some");
             var placeholder = new EventEnvelope(Offset.noOffset(), id, highest, PLACEHOLDER, 0, Option.empty());
             if (copied < highest) target.append(id, copied, List.of(placeholder), sequence -> Set.of());
             target.deleteEvents(id, highest);
         }
-        if (written > 0) compareEvents(highest);
         check(source.highest(id) == highest, "the source is still being written");
         check(target.highest(id) == highest, "the source's read journal does not return the last event, " + highest);
         return written;
@@ -75,7 +104,7 @@ record EntityMigration(ActorSystem system, MigrationEndpoint source, MigrationEn
     }
 
     /** Returns the number of events up to a sequence number, and throws unless both sides have the same ones. */
-    private long compareEvents(long to) {
+    private long compareEvents(long to, LongConsumer onVerified) {
         if (to == 0) return 0;
         var none = new EventEnvelope(Offset.noOffset(), id, Long.MAX_VALUE, PLACEHOLDER, 0, Option.empty());
         var copies = target.events(id, 1, to).filterNot(copy -> PLACEHOLDER.equals(copy.event()));
@@ -90,6 +119,7 @@ record EntityMigration(ActorSystem system, MigrationEndpoint source, MigrationEn
                                     original.sequenceNr() == copy.sequenceNr() && same(original.event(), copy.event()),
                                     "source and target differ at event "
                                             + Math.min(original.sequenceNr(), copy.sequenceNr()));
+                            onVerified.accept(copy.sequenceNr());
                             return count + 1;
                         },
                         system));
@@ -102,7 +132,6 @@ record EntityMigration(ActorSystem system, MigrationEndpoint source, MigrationEn
             var original = source.snapshot(id, to);
             var copy = target.snapshot(id, to);
             long sequence = sequence(original);
-            check(sequence(copy) <= sequence, "only the target has snapshot " + sequence(copy));
             if (original == null) return written;
             if (sequence(copy) < sequence) {
                 target.save(id, original);
@@ -133,7 +162,7 @@ record EntityMigration(ActorSystem system, MigrationEndpoint source, MigrationEn
     }
 
     private static void check(boolean condition, String problem) {
-        if (!condition) throw new IllegalStateException(problem);
+        if (!condition) throw new MismatchException(problem);
     }
 
     static <T> T join(CompletionStage<T> stage) {

@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.query.EventEnvelope;
@@ -26,7 +28,7 @@ import org.apache.pekko.stream.javadsl.Sink;
  * use either side meanwhile.
  *
  * <pre>{@code
- * new JournalMigration(system, Plugins.JDBC, Plugins.ACTD).run(Set.of("sale"), Set.of(), System.out::println);
+ * new JournalMigration(system, Plugins.JDBC, Plugins.ACTD).run(Map.of("sale", 2000L), Set.of(), System.out::println);
  * }</pre>
  */
 public final class JournalMigration {
@@ -89,29 +91,83 @@ public final class JournalMigration {
      * Copies what the target lacks, and blocks until everything is verified. After a failure, call it again to
      * continue.
      *
-     * @param tags all tags to keep, because Pekko has no query that lists them
+     * <p>The target must be empty, except for what an earlier run has copied. That is checked for all entities of the
+     * source before the first write.
+     *
+     * @param tagCounts all tags to keep, because Pekko has no query that lists them, each with its number of events.
+     *     Count them in the source's database, so that the verification does not depend on its read journal
      * @param moreIds persistence IDs that the source's read journal may not list, such as those with only snapshots
      * @param onProgress called after each entity, on the calling thread
      * @throws IllegalStateException if an entity cannot be copied, or if the target differs from the source; the
      *     message names the entity or the tag
      * @throws CompletionException if the query for the IDs or for a tag fails
      */
+    public Report run(Map<String, Long> tagCounts, Set<String> moreIds, Consumer<Progress> onProgress) {
+        var tagged = readTags(tagCounts.keySet());
+        tagged.forEach((tag, events) -> {
+            if (!Long.valueOf(events.size()).equals(tagCounts.get(tag))) {
+                throw new IllegalStateException("the tag " + tag + " should have " + tagCounts.get(tag)
+                        + " events, but the source's read journal returns " + events.size());
+            }
+        });
+        return migrate(tagged, moreIds, onProgress);
+    }
+
+    /** Like {@link #run(Map, Set, Consumer)}, but trusts the source's read journal to return all events of a tag. */
     public Report run(Set<String> tags, Set<String> moreIds, Consumer<Progress> onProgress) {
-        var ids = new TreeSet<>(moreIds);
-        join(source.ids().runForeach(ids::add, system));
+        return migrate(readTags(tags), moreIds, onProgress);
+    }
+
+    private Map<String, Set<EventId>> readTags(Set<String> tags) {
         var tagged = new HashMap<String, Set<EventId>>();
         for (var tag : tags) {
             var events = new HashSet<EventId>();
-            join(source.eventsByTag(tag).map(EventId::of).runForeach(events::add, system));
+            join(source.storedEventsByTag(tag).map(EventId::of).runForeach(events::add, system));
             tagged.put(tag, events);
         }
-        var progress = copyAll(ids, tagged, onProgress);
+        return tagged;
+    }
+
+    private Report migrate(Map<String, Set<EventId>> tagged, Set<String> moreIds, Consumer<Progress> onProgress) {
+        // What remains here after the copy is not among the events of its entity, because an adapter drops it.
+        Set<EventId> notCopied = ConcurrentHashMap.newKeySet();
+        tagged.values().forEach(notCopied::addAll);
+        var ids = new TreeSet<>(moreIds);
+        notCopied.forEach(event -> ids.add(event.id));
+        join(source.ids().runForeach(ids::add, system));
+
+        forAll(ids, JournalMigration::checkTarget, checked -> {});
+        var progress = forAll(ids, entity -> copy(entity, tagged, notCopied), onProgress);
         var offsets = new HashMap<String, Offset>();
-        tagged.forEach((tag, events) -> verifyTag(tag, events, ids).ifPresent(last -> offsets.put(tag, last)));
+        tagged.forEach((tag, events) -> {
+            events.removeAll(notCopied);
+            verifyTag(tag, events, ids).ifPresent(last -> offsets.put(tag, last));
+        });
         return new Report(progress, Map.copyOf(offsets));
     }
 
-    private Progress copyAll(Set<String> ids, Map<String, Set<EventId>> tagged, Consumer<Progress> onProgress) {
+    private static Copied checkTarget(EntityMigration entity) {
+        try {
+            entity.checkTarget();
+            return new Copied(0, 0);
+        } catch (IllegalStateException | CompletionException e) {
+            if (!(unwrap(e) instanceof EntityMigration.MismatchException mismatch)) throw e;
+            throw new IllegalStateException(
+                    mismatch.getMessage() + "; the target must be empty, and this run has copied nothing", e);
+        }
+    }
+
+    private static Copied copy(EntityMigration entity, Map<String, Set<EventId>> tagged, Set<EventId> notCopied) {
+        long events = entity.copyEvents(
+                sequence -> tagged.entrySet().stream()
+                        .filter(tag -> tag.getValue().contains(new EventId(entity.id(), sequence)))
+                        .map(Map.Entry::getKey)
+                        .collect(Collectors.toSet()),
+                sequence -> notCopied.remove(new EventId(entity.id(), sequence)));
+        return new Copied(events, entity.copySnapshots());
+    }
+
+    private Progress forAll(Set<String> ids, Function<EntityMigration, Copied> step, Consumer<Progress> onProgress) {
         var progress = new Progress(0, ids.size(), 0, 0);
         var threads = Executors.newFixedThreadPool(PARALLELISM);
         var running = new ArrayDeque<CompletableFuture<Copied>>();
@@ -119,7 +175,7 @@ public final class JournalMigration {
             for (var rest = ids.iterator(); rest.hasNext() || !running.isEmpty(); ) {
                 while (rest.hasNext() && running.size() < PARALLELISM) {
                     var id = rest.next();
-                    running.add(CompletableFuture.supplyAsync(() -> copy(id, tagged), threads));
+                    running.add(CompletableFuture.supplyAsync(() -> forEntity(id, step), threads));
                 }
                 var copied = running.remove().join();
                 progress = new Progress(
@@ -139,16 +195,15 @@ public final class JournalMigration {
         }
     }
 
-    private Copied copy(String id, Map<String, Set<EventId>> tagged) {
-        var entity = new EntityMigration(system, source, target, id);
+    private static Throwable unwrap(Exception e) {
+        return e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
+    }
+
+    private Copied forEntity(String id, Function<EntityMigration, Copied> step) {
         try {
-            long events = entity.copyEvents(sequence -> tagged.entrySet().stream()
-                    .filter(tag -> tag.getValue().contains(new EventId(id, sequence)))
-                    .map(Map.Entry::getKey)
-                    .collect(Collectors.toSet()));
-            return new Copied(events, entity.copySnapshots());
+            return step.apply(new EntityMigration(system, source, target, id));
         } catch (Exception e) { // Scala also throws checked ones
-            var cause = e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
+            var cause = unwrap(e);
             throw new IllegalStateException(
                     "cannot migrate " + id + ": " + Objects.requireNonNullElse(cause.getMessage(), cause.toString()),
                     cause);

@@ -1,12 +1,15 @@
 package io.actd.pekko.persistence;
 
+import com.typesafe.config.ConfigValueFactory;
 import io.actd.pekko.persistence.JournalMigration.Plugins;
 import io.actd.pekko.persistence.MigrationActor.Identity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -29,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class MigrationEndpoint {
     /** Plugins have shorter timeouts of their own. This one ends the wait for a plugin that has not started. */
     private static final long TIMEOUT_MINUTES = 2;
+
+    private static final String JDBC_READ_JOURNAL = "org.apache.pekko.persistence.jdbc.query.JdbcReadJournalProvider";
 
     private final ActorSystem system;
     private final Plugins plugins;
@@ -63,7 +68,40 @@ final class MigrationEndpoint {
     }
 
     Source<EventEnvelope, NotUsed> eventsByTag(String tag) {
-        return query(CurrentEventsByTagQuery.class).currentEventsByTag(tag, Offset.noOffset());
+        return after(query(CurrentEventsByTagQuery.class), tag, Offset.noOffset());
+    }
+
+    /**
+     * Like {@link #eventsByTag}, but may include events that an adapter drops. The query of pekko-persistence-jdbc ends
+     * after a page whose size an adapter has changed, so a second instance of that plugin reads without adapters.
+     */
+    Source<EventEnvelope, NotUsed> storedEventsByTag(String tag) {
+        var config = system.settings().config().getConfig(plugins.readJournal());
+        if (!config.getString("class").equals(JDBC_READ_JOURNAL)) return eventsByTag(tag);
+        var id = plugins.readJournal() + "-without-adapters";
+        // The plugin takes nothing but the adapters from its write-plugin.
+        var withoutAdapters =
+                config.withValue("write-plugin", ConfigValueFactory.fromAnyRef("actd.migration-without-adapters"));
+        var stored = PersistenceQuery.get(system)
+                .getReadJournalFor(CurrentEventsByTagQuery.class, id, withoutAdapters.atPath(id));
+        return after(stored, tag, Offset.noOffset());
+    }
+
+    /** Repeats the query after its last offset until that offset stays the same, in case the query ends early. */
+    private static Source<EventEnvelope, NotUsed> after(CurrentEventsByTagQuery query, String tag, Offset offset) {
+        var last = new AtomicReference<>(offset);
+        return query.currentEventsByTag(tag, offset)
+                .map(event -> {
+                    last.set(event.offset());
+                    return event;
+                })
+                .concatLazy(Source.lazySource(() -> offset.equals(last.get())
+                        ? Source.<EventEnvelope>empty()
+                        : after(query, tag, Objects.requireNonNull(last.get()))));
+    }
+
+    boolean sharesSnapshotsWith(MigrationEndpoint other) {
+        return plugins.snapshotStore().equals(other.plugins.snapshotStore());
     }
 
     long highest(String id) {

@@ -1,5 +1,10 @@
 package io.actd.pekko.persistence;
 
+import java.util.Map;
+import java.util.HashMap;
+import java.nio.file.Files;
+import java.sql.SQLException;
+import java.sql.DriverManager;
 import static io.actd.pekko.persistence.EntityMigration.join;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -47,7 +52,7 @@ class JournalMigrationIT {
 
     private ActorSystem actd;
 
-    /** Stores the events that begin with "adapted" in another form, with a manifest and a tag. */
+    /** Stores the events that begin with "adapted" in another form, with a manifest and a tag. Drops the event "dropped". */
     public static final class Adapter implements EventAdapter {
         @Override
         public String manifest(Object event) {
@@ -61,7 +66,8 @@ class JournalMigrationIT {
 
         @Override
         public EventSeq fromJournal(Object event, String manifest) {
-            return EventSeq.single(manifest.equals("v2") ? event.toString().substring(1) : event);
+            if (event.equals("dropped")) return EventSeq.empty();
+return EventSeq.single(manifest.equals("v2") ? event.toString().substring(1) : event);
         }
     }
 
@@ -90,7 +96,7 @@ class JournalMigrationIT {
                 jdbc-journal = ${adapters} { slick = ${slick} }
                 other-query { class = io.actd.pekko.persistence.ActdReadJournalProvider, write-plugin = actd.journal }
                 jdbc-snapshot-store.slick = ${slick}
-                jdbc-read-journal { slick = ${slick}, refresh-interval = 20ms, journal-sequence-retrieval { query-delay = 20ms, ask-timeout = 1m } }
+                jdbc-read-journal { slick = ${slick}, max-buffer-size = 50, refresh-interval = 20ms, journal-sequence-retrieval { query-delay = 20ms, ask-timeout = 1m } }
                 """.formatted(postgres.url()));
         emptyDatabase();
     }
@@ -222,4 +228,51 @@ class JournalMigrationIT {
         assertEquals(new Progress(1, 1, 1, 0), migrate(Plugins.JDBC, mixed).progress());
         assertEquals("a", entity.snapshot("p", 1).snapshot());
     }
+
+/** The adapter shortens the first page of the query by tag, and drops more than two whole pages later. */
+@Test
+void adapterDropsEvents_allOthersKeepTheirTag() throws Exception {
+    var events = IntStream.range(0, 300).mapToObj(i -> i == 9 || (i >= 100 && i < 220) ? "dropped" : "e" + i).toList();
+    Ledger.ask(Ledger.of(jdbc, "p"), new Ledger.Write(events.stream().map(event -> new Tagged(event, Set.of("sale"))).toList()));
+    var migration = new JournalMigration(jdbc, Plugins.JDBC, Plugins.ACTD);
+
+    var failure = assertThrows(IllegalStateException.class, () -> migration.run(Map.of("sale", 301L), Set.of(), progress -> {}));
+    assertTrue(failure.getMessage().contains("should have 301 events"), failure.getMessage());
+    assertEquals(List.of(), recovered(actd, "p"));
+
+    migration.run(tagCounts(), Set.of(), progress -> {});
+    assertEquals(events.stream().filter(event -> !event.equals("dropped")).toList(), sales(Plugins.ACTD, EventEnvelope::event));
+}
+
+/** Runs the query of the guide. */
+private static Map<String, Long> tagCounts() throws Exception {
+    var guide = Files.readAllLines(Path.of("../../docs/how-to/migrate-a-pekko-journal.md"));
+    return query(guide.stream().filter(line -> line.contains("SELECT tag")).findAny().orElseThrow());
+}
+
+private static Map<String, Long> query(String sql) {
+    try (var connection = DriverManager.getConnection(postgres.url()); var rows = connection.createStatement().executeQuery(sql)) {
+        var result = new HashMap<String, Long>();
+        while (rows.next()) result.put(rows.getString(1), rows.getLong(2));
+        return result;
+    } catch (SQLException e) {
+        throw new IllegalStateException(e);
+    }
+}
+
+@Test
+void backIntoTheOriginalAfterRetention_asksForAnEmptyTargetBeforeCopying() throws Exception {
+    Ledger.write(Ledger.of(jdbc, "old"), "a", "b");
+    migrate(Plugins.JDBC, Plugins.ACTD);
+    Ledger.ask(Ledger.of(actd, "old"), new Ledger.Delete(1));
+    Ledger.write(Ledger.of(actd, "new"), "c");
+
+    var failure = assertThrows(IllegalStateException.class, () -> migrate(Plugins.ACTD, Plugins.JDBC));
+    assertTrue(failure.getMessage().contains("the target must be empty"), failure.getMessage());
+    assertEquals(List.of(), recovered(jdbc, "new"));
+
+    emptyDatabase();
+    migrate(Plugins.ACTD, Plugins.JDBC);
+    assertEquals(List.of("b"), recovered(jdbc, "old"));
+}
 }
