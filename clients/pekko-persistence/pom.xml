@@ -89,6 +89,12 @@
       <version>42.7.4</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId>
+      <version>${pekko.projection.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -1,11 +1,9 @@
 package io.actd.pekko.persistence;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.nio.file.Files;
-import java.sql.SQLException;
-import java.sql.DriverManager;
 import static io.actd.pekko.persistence.EntityMigration.join;
+import static org.apache.pekko.actor.typed.javadsl.Adapter.spawnAnonymous;
+import static org.apache.pekko.actor.typed.javadsl.Adapter.toClassic;
+import static org.apache.pekko.actor.typed.javadsl.Adapter.toTyped;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,22 +14,35 @@ import io.actd.junit5.ActdTest;
 import io.actd.pekko.ActdStore;
 import io.actd.pekko.persistence.JournalMigration.Plugins;
 import io.actd.pekko.persistence.JournalMigration.Progress;
+import io.actd.testkit.Polling;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
 import org.apache.pekko.persistence.journal.EventAdapter;
 import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.projection.ProjectionBehavior;
+import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +51,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** Migrates between actd and pekko-persistence-jdbc on PostgreSQL. */
 @ActdTest
@@ -52,7 +64,10 @@ class JournalMigrationIT {
 
     private ActorSystem actd;
 
-    /** Stores the events that begin with "adapted" in another form, with a manifest and a tag. Drops the event "dropped". */
+    /**
+     * Stores the events that begin with "adapted" in another form, with a manifest and a tag. Drops the event
+     * "dropped".
+     */
     public static final class Adapter implements EventAdapter {
         @Override
         public String manifest(Object event) {
@@ -67,7 +82,7 @@ class JournalMigrationIT {
         @Override
         public EventSeq fromJournal(Object event, String manifest) {
             if (event.equals("dropped")) return EventSeq.empty();
-return EventSeq.single(manifest.equals("v2") ? event.toString().substring(1) : event);
+            return EventSeq.single(manifest.equals("v2") ? event.toString().substring(1) : event);
         }
     }
 
@@ -96,6 +111,7 @@ return EventSeq.single(manifest.equals("v2") ? event.toString().substring(1) : e
                 jdbc-journal = ${adapters} { slick = ${slick} }
                 other-query { class = io.actd.pekko.persistence.ActdReadJournalProvider, write-plugin = actd.journal }
                 jdbc-snapshot-store.slick = ${slick}
+                pekko.projection.jdbc { dialect = postgres-dialect, blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 4 }
                 jdbc-read-journal { slick = ${slick}, max-buffer-size = 50, refresh-interval = 20ms, journal-sequence-retrieval { query-delay = 20ms, ask-timeout = 1m } }
                 """.formatted(postgres.url()));
         emptyDatabase();
@@ -229,50 +245,98 @@ return EventSeq.single(manifest.equals("v2") ? event.toString().substring(1) : e
         assertEquals("a", entity.snapshot("p", 1).snapshot());
     }
 
-/** The adapter shortens the first page of the query by tag, and drops more than two whole pages later. */
-@Test
-void adapterDropsEvents_allOthersKeepTheirTag() throws Exception {
-    var events = IntStream.range(0, 300).mapToObj(i -> i == 9 || (i >= 100 && i < 220) ? "dropped" : "e" + i).toList();
-    Ledger.ask(Ledger.of(jdbc, "p"), new Ledger.Write(events.stream().map(event -> new Tagged(event, Set.of("sale"))).toList()));
-    var migration = new JournalMigration(jdbc, Plugins.JDBC, Plugins.ACTD);
+    /** The adapter shortens the first page of the query by tag, and drops more than two whole pages later. */
+    @Test
+    void adapterDropsEvents_allOthersKeepTheirTag() throws Exception {
+        var events = IntStream.range(0, 300)
+                .mapToObj(i -> i == 9 || (i >= 100 && i < 220) ? "dropped" : "e" + i)
+                .toList();
+        Ledger.ask(
+                Ledger.of(jdbc, "p"),
+                new Ledger.Write(events.stream()
+                        .map(event -> new Tagged(event, Set.of("sale")))
+                        .toList()));
+        var migration = new JournalMigration(jdbc, Plugins.JDBC, Plugins.ACTD);
 
-    var failure = assertThrows(IllegalStateException.class, () -> migration.run(Map.of("sale", 301L), Set.of(), progress -> {}));
-    assertTrue(failure.getMessage().contains("should have 301 events"), failure.getMessage());
-    assertEquals(List.of(), recovered(actd, "p"));
+        var failure = assertThrows(
+                IllegalStateException.class, () -> migration.run(Map.of("sale", 301L), Set.of(), progress -> {}));
+        assertTrue(failure.getMessage().contains("should have 301 events"), failure.getMessage());
+        assertEquals(List.of(), recovered(actd, "p"));
 
-    migration.run(tagCounts(), Set.of(), progress -> {});
-    assertEquals(events.stream().filter(event -> !event.equals("dropped")).toList(), sales(Plugins.ACTD, EventEnvelope::event));
-}
-
-/** Runs the query of the guide. */
-private static Map<String, Long> tagCounts() throws Exception {
-    var guide = Files.readAllLines(Path.of("../../docs/how-to/migrate-a-pekko-journal.md"));
-    return query(guide.stream().filter(line -> line.contains("SELECT tag")).findAny().orElseThrow());
-}
-
-private static Map<String, Long> query(String sql) {
-    try (var connection = DriverManager.getConnection(postgres.url()); var rows = connection.createStatement().executeQuery(sql)) {
-        var result = new HashMap<String, Long>();
-        while (rows.next()) result.put(rows.getString(1), rows.getLong(2));
-        return result;
-    } catch (SQLException e) {
-        throw new IllegalStateException(e);
+        migration.run(tagCounts(), Set.of(), progress -> {});
+        assertEquals(
+                events.stream().filter(event -> !event.equals("dropped")).toList(),
+                sales(Plugins.ACTD, EventEnvelope::event));
     }
-}
 
-@Test
-void backIntoTheOriginalAfterRetention_asksForAnEmptyTargetBeforeCopying() throws Exception {
-    Ledger.write(Ledger.of(jdbc, "old"), "a", "b");
-    migrate(Plugins.JDBC, Plugins.ACTD);
-    Ledger.ask(Ledger.of(actd, "old"), new Ledger.Delete(1));
-    Ledger.write(Ledger.of(actd, "new"), "c");
+    /** Runs the query of the guide. */
+    private static Map<String, Long> tagCounts() throws Exception {
+        var guide = Files.readAllLines(Path.of("../../docs/how-to/migrate-a-pekko-journal.md"));
+        return query(guide.stream()
+                .filter(line -> line.contains("SELECT tag"))
+                .findAny()
+                .orElseThrow());
+    }
 
-    var failure = assertThrows(IllegalStateException.class, () -> migrate(Plugins.ACTD, Plugins.JDBC));
-    assertTrue(failure.getMessage().contains("the target must be empty"), failure.getMessage());
-    assertEquals(List.of(), recovered(jdbc, "new"));
+    private static Map<String, Long> query(String sql) {
+        try (var connection = DriverManager.getConnection(postgres.url());
+                var rows = connection.createStatement().executeQuery(sql)) {
+            var result = new HashMap<String, Long>();
+            while (rows.next()) result.put(rows.getString(1), rows.getLong(2));
+            return result;
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
 
-    emptyDatabase();
-    migrate(Plugins.ACTD, Plugins.JDBC);
-    assertEquals(List.of("b"), recovered(jdbc, "old"));
-}
+    @Test
+    void backIntoTheOriginalAfterRetention_asksForAnEmptyTargetBeforeCopying() throws Exception {
+        Ledger.write(Ledger.of(jdbc, "old"), "a", "b");
+        migrate(Plugins.JDBC, Plugins.ACTD);
+        Ledger.ask(Ledger.of(actd, "old"), new Ledger.Delete(1));
+        Ledger.write(Ledger.of(actd, "new"), "c");
+
+        var failure = assertThrows(IllegalStateException.class, () -> migrate(Plugins.ACTD, Plugins.JDBC));
+        assertTrue(failure.getMessage().contains("the target must be empty"), failure.getMessage());
+        assertEquals(List.of(), recovered(jdbc, "new"));
+
+        emptyDatabase();
+        migrate(Plugins.ACTD, Plugins.JDBC);
+        assertEquals(List.of("b"), recovered(jdbc, "old"));
+    }
+
+    @Test
+    void sqlProjectionOfTheGuide_countsEachEventOnceAcrossAMigrationAndARestart() throws Exception {
+        var database = new PGSimpleDataSource();
+        database.setUrl(postgres.url());
+        join(JdbcProjection.createTablesIfNotExists(() -> SqlProjection.Session.open(database), toTyped(jdbc)));
+        join(SchemaUtils.applyScript("CREATE TABLE sold (item text PRIMARY KEY, total bigint)", jdbc));
+
+        sellAndProject("tea", jdbc, Plugins.JDBC, database);
+        SqlProjection.setOffset(database, migrate(Plugins.JDBC, Plugins.ACTD), "sale");
+        sellAndProject("milk", actd, Plugins.ACTD, database);
+        sellAndProject("sugar", actd, Plugins.ACTD, database);
+        assertEquals(Map.of("tea", 1L, "milk", 1L, "sugar", 1L), query("SELECT * FROM sold"));
+
+        var code = Files.readString(Path.of("src/test/java/io/actd/pekko/persistence/SqlProjection.java"));
+        var guide = Files.readString(Path.of("../../docs/how-to/pekko-projection-to-sql.md"));
+        var blocks =
+                Pattern.compile("(?s)```java(.*?)```").matcher(guide).results().toList();
+        assertEquals(2, blocks.size());
+        for (var block : blocks) {
+            assertTrue(code.replaceAll("\\s", "").contains(block.group(1).replaceAll("\\s", "")), block.group(1));
+        }
+    }
+
+    private void sellAndProject(String item, ActorSystem writer, Plugins plugins, DataSource database)
+            throws Exception {
+        Ledger.ask(Ledger.of(writer, "till"), new Ledger.Write(List.of(new Tagged(item, Set.of("sale")))));
+        var worker = spawnAnonymous(jdbc, SqlProjection.worker(toTyped(jdbc), database, plugins.readJournal(), "sale"));
+        Polling.await(
+                item,
+                Duration.ofMinutes(1),
+                Duration.ofMillis(100),
+                () -> Optional.ofNullable(query("SELECT * FROM sold").get(item)));
+        join(Patterns.gracefulStop(toClassic(worker), Duration.ofMinutes(1), ProjectionBehavior.stopMessage()));
+    }
 }
