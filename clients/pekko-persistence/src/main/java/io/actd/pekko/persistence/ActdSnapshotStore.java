@@ -11,6 +11,8 @@ import io.actd.pekko.StartupCheck;
 import io.actd.pekko.persistence.JournalKeys.Numbered;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.japi.pf.ReceiveBuilder;
+import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
@@ -19,8 +21,10 @@ import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
+import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
+import scala.runtime.BoxedUnit;
 
 /**
  * Keeps snapshots in the store, large ones in chunks: {@code pekko.persistence.snapshot-store.plugin = actd.snapshot}.
@@ -35,6 +39,9 @@ public final class ActdSnapshotStore extends SnapshotStore {
     private final Serialization serialization;
     private final JournalKeys layout;
     private final SnapshotStorage storage;
+
+    /** The save whose failure Pekko is handling. */
+    private @Nullable SnapshotMetadata failedSave;
 
     /** Called by Pekko. */
     public ActdSnapshotStore() {
@@ -102,8 +109,27 @@ public final class ActdSnapshotStore extends SnapshotStore {
         return FutureConverters.asScala(storage.save(metadata.persistenceId(), metadata.sequenceNr(), payload));
     }
 
+    /**
+     * Notes a failed save. Pekko then deletes the snapshot at its sequence number, which may be that of an earlier save
+     * whose events are already deleted.
+     */
+    @Override
+    public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
+        return ReceiveBuilder.create()
+                .match(SaveSnapshotFailure.class, failure -> failedSave = failure.metadata())
+                .build()
+                .onMessage();
+    }
+
     @Override
     public Future<@Nullable Void> doDeleteAsync(SnapshotMetadata metadata) {
+        // A deletion that the entity has asked for has equal metadata, but in another object.
+        @SuppressWarnings("ReferenceEquality")
+        boolean afterFailedSave = metadata == failedSave;
+        if (afterFailedSave) {
+            return FutureConverters.asScala(
+                    storage.deleteUnusedChunks(metadata.persistenceId(), metadata.sequenceNr()));
+        }
         return FutureConverters.asScala(
                 storage.delete(metadata.persistenceId(), metadata.sequenceNr(), metadata.sequenceNr()));
     }

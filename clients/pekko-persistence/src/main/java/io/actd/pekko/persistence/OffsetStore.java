@@ -9,7 +9,6 @@ import io.actd.client.Store;
 import io.actd.client.Transaction;
 import io.actd.pekko.ActdStore;
 import java.util.Collections;
-import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +124,7 @@ final class OffsetStore {
     /**
      * Commits a transaction together with an offset. The result tells whether the transaction's own conditions held.
      *
-     * @throws ConcurrentModificationException if this worker is fenced
+     * @throws OffsetChangedException if this worker is fenced
      */
     Result.TxnResult commit(Transaction<Result.TxnResult> transaction, Offset offset) {
         shared.checkNotRestored(); // the events in memory may no longer exist
@@ -137,8 +136,7 @@ final class OffsetStore {
             revision = result.revision();
             unchanged = Keys.key(key).hasModRevision(revision);
         } else if (!store.when(fence).commit().succeeded()) {
-            throw new ConcurrentModificationException(
-                    "another instance or an operator has changed the offset for " + key);
+            throw new OffsetChangedException("another instance or an operator has changed the offset for " + key);
         }
         return result;
     }

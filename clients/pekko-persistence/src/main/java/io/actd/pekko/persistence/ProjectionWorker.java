@@ -9,13 +9,13 @@ import io.actd.pekko.WatchEvent;
 import io.actd.pekko.WatchSource;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
@@ -29,6 +29,8 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The actors of one worker of a projection. The parent owns the {@link StatusReporter}. Its child runs the stream from
@@ -40,7 +42,14 @@ final class ProjectionWorker<E> {
     /** This bounds the waiting envelopes in bytes, as in {@link EventLoader}. */
     private static final long MAX_WAITING_REVISIONS = 50;
 
-    private record StreamEnded(@Nullable Throwable failure) {}
+    private static final Logger LOG = LoggerFactory.getLogger(ActdProjection.class);
+
+    private record StreamEnded(@Nullable Throwable cause) {
+        @Nullable
+        Throwable failure() {
+            return cause instanceof OffsetChangedException ? null : cause;
+        }
+    }
 
     private final ActorSystem<?> system;
     private final ProjectionDefinition<E> projection;
@@ -66,9 +75,12 @@ final class ProjectionWorker<E> {
     }
 
     private Behavior<Void> parent(ActorContext<Void> context) {
-        context.watch(context.spawn(
-                Behaviors.supervise(Behaviors.<StreamEnded>setup(this::child)).onFailure(restartBackoff(system)),
-                "stream"));
+        var backoff = restartBackoff(system);
+        var continuing = Behaviors.supervise(Behaviors.<StreamEnded>setup(this::child))
+                .onFailure(
+                        OffsetChangedException.class,
+                        backoff.withMaxRestarts(-1).withLoggingEnabled(false));
+        context.watch(context.spawn(Behaviors.supervise(continuing).onFailure(backoff), "stream"));
         var interval = system.settings().config().getDuration("actd.projection.status-interval");
         var timer = system.scheduler()
                 .scheduleWithFixedDelay(Duration.ZERO, interval, status::publish, system.executionContext());
@@ -83,7 +95,7 @@ final class ProjectionWorker<E> {
                 .build();
     }
 
-    private static SupervisorStrategy restartBackoff(ActorSystem<?> system) {
+    private static BackoffSupervisorStrategy restartBackoff(ActorSystem<?> system) {
         var config = system.settings().config().getConfig("pekko.projection.restart-backoff");
         return SupervisorStrategy.restartWithBackoff(
                         config.getDuration("min-backoff"),
@@ -107,6 +119,10 @@ final class ProjectionWorker<E> {
         context.pipeToSelf(ended, (end, failure) -> failure == null ? end : new StreamEnded(failure));
         return Behaviors.receive(StreamEnded.class)
                 .onAnyMessage(end -> {
+                    if (end.cause() instanceof OffsetChangedException changed) {
+                        LOG.info("restarting from the stored offset: {}", changed.getMessage());
+                        throw changed;
+                    }
                     throw new IllegalStateException(
                             "the projection " + projection.id().id() + " has stopped", end.failure());
                 })
@@ -138,7 +154,7 @@ final class ProjectionWorker<E> {
         return WatchSource.changes(
                         store, offsets, WatchOptions.from(revision + 1).onlyDeletes())
                 .map(deleted -> {
-                    throw new ConcurrentModificationException(
+                    throw new OffsetChangedException(
                             "the offset in " + deleted.keyValue().key() + " was reset");
                 });
     }

@@ -95,10 +95,7 @@ record SnapshotStorage(ActdStore shared, JournalKeys keys) {
         });
     }
 
-    /**
-     * A concurrent save at the same sequence number deletes the chunks of this one, which then counts as replaced. If
-     * it failed instead, Pekko would delete the snapshot of the successful save.
-     */
+    /** A concurrent save at the same sequence number deletes the chunks of this one, which then counts as replaced. */
     private CompletionStage<@Nullable Void> failUnlessSavedAfter(long revision, Bytes key, Throwable failure) {
         return store().get(Op.get(Keys.key(key)).keysOnly()).thenCompose(found -> {
             shared.checkNotRestored();
@@ -163,6 +160,14 @@ record SnapshotStorage(ActdStore shared, JournalKeys keys) {
         return store().get(Op.get(keys.highest(id)))
                 .thenRun(shared::checkNotRestored)
                 .thenCompose(checked -> delete.commit())
+                .thenApply(done -> null);
+    }
+
+    /** Deletes the chunks at a sequence number, unless there is a snapshot. */
+    CompletionStage<@Nullable Void> deleteUnusedChunks(String id, long sequence) {
+        return store().when(Keys.key(keys.snapshots(id).at(sequence)).isAbsent())
+                .then(Op.delete(keys.snapshotChunks(id, sequence, sequence)))
+                .commit()
                 .thenApply(done -> null);
     }
 }

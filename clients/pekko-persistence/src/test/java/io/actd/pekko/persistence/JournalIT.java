@@ -245,4 +245,16 @@ class JournalIT {
         }
         assertEquals(18, next);
     }
+
+    @Test
+    void secondSnapshotAtOneSequenceNumberFails_firstRemains() throws Exception {
+        var ledger = Ledger.of(system, "saved-twice");
+        Ledger.write(ledger, "a");
+        Ledger.ask(ledger, new Ledger.Save("first"));
+        Ledger.ask(ledger, new Ledger.Save(new Object()));
+        // Pekko has begun its deletion before it reports the failure, and this one takes at least as many requests.
+        Ledger.ask(ledger, new Ledger.DeleteSnapshots(0));
+        Ledger.ask(ledger, new Ledger.Delete(1));
+        assertEquals(List.of("snapshot first"), Ledger.ask(Ledger.of(system, "saved-twice"), Ledger.Ask.EVENTS));
+    }
 }

@@ -25,7 +25,7 @@ final class Ledger extends AbstractPersistentActor {
 
     record Delete(long to) {}
 
-    record Save(String state) {}
+    record Save(Object state) {}
 
     record DeleteSnapshots(long to) {}
 

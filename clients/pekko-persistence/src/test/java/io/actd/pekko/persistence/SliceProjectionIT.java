@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 @ActdTest
 @Tag("slow")
@@ -37,10 +38,13 @@ class SliceProjectionIT {
     private long written;
 
     @BeforeEach
-    void open(ActdCluster cluster, Store store) {
+    void open(ActdCluster cluster, Store store, TestInfo test) {
         this.store = store;
         store.delete(Op.delete(Keys.all()));
-        system = JournalIT.start(cluster, ProjectionIT.SETTINGS);
+        // Without restarts, a worker that takes a change of the workers for a failure stops for good.
+        var restarts = test.getDisplayName().startsWith("nameHasOffsetsOfTags") ? -1 : 0;
+        system = JournalIT.start(
+                cluster, ProjectionIT.SETTINGS + "pekko.projection.restart-backoff.max-restarts = " + restarts);
         // The last character spreads the IDs evenly over the slices.
         carts = IntStream.range(0, ENTITIES)
                 .mapToObj(i -> Ledger.of(system, "cart|" + (char) ('a' + 64 * i)))
