@@ -85,7 +85,8 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jackson.version>2.23.1</jackson.version>
+    <!-- That of pekko-serialization-jackson, whose Scala module refuses any other minor version. -->
+    <jackson.version>2.21.6</jackson.version>
     <jjwt.version>0.13.0</jjwt.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>

@@ -1,5 +1,8 @@
 package io.actd.examples;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -62,11 +65,14 @@ class ConsumerIT {
         projects.create(
                 "application",
                 dependency("example", "library", "1") + node + dependency("org.slf4j", "slf4j-simple", "2.0.17"));
-        projects.addToPom("application", take(xml, "pekko-bom"));
+        var bom = take(xml, "pekko-bom");
+projects.addToPom("application", bom);
         projects.write("application" + MAIN, template("Embedded", embedded));
         projects.write("application/src/main/resources/application.conf", "pekko.actor.provider = ${not.resolvable}");
 
-        var junit5 = take(xml, "actd-junit5");
+        createBesidePekkoModules(node, bom);
+
+var junit5 = take(xml, "actd-junit5");
         projects.create("junit5", junit5);
         projects.create("orders", junit5 + newerPekko);
         projects.write("orders/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
@@ -101,7 +107,39 @@ class ConsumerIT {
         mavenOutput = projects.build();
     }
 
-    @AfterAll
+    /** Of two versions at the same depth, Maven takes that of the first dependency. */
+private static void createBesidePekkoModules(String actd, String bom) throws IOException {
+    // Only the client of Pekko gRPC and gRPC-Web use these.
+    var exclusions = """
+            <exclusions>
+              <exclusion><groupId>*</groupId><artifactId>pekko-discovery_2.13</artifactId></exclusion>
+              <exclusion><groupId>*</groupId><artifactId>pekko-http-cors_2.13</artifactId></exclusion>
+            </exclusions></dependency>
+            """;
+    var modules = dependency("org.apache.pekko", "pekko-serialization-jackson_2.13", "1.7.0")
+        + dependency("org.apache.pekko", "pekko-http_2.13", "1.3.0")
+        + dependency("org.apache.pekko", "pekko-http-jackson_2.13", "1.3.0")
+        + dependency("org.apache.pekko", "pekko-http-spray-json_2.13", "1.3.0")
+        + dependency("org.apache.pekko", "pekko-management_2.13", "1.1.1")
+        + dependency("org.apache.pekko", "pekko-grpc-runtime_2.13", "1.1.1").replace("</dependency>", exclusions);
+    for (var project : Map.of("actd-first", actd + modules, "actd-last", modules + actd).entrySet()) {
+        projects.create(project.getKey(), project.getValue());
+        projects.addToPom(project.getKey(), bom);
+        projects.write(project.getKey() + MAIN, template("Embedded", "Modules.use(flags(\"data-dir\", \"target/actd\"));"));
+        projects.write(project.getKey() + "/src/main/java/Modules.java", template("Modules", ""));
+    }
+}
+
+@ParameterizedTest
+@ValueSource(strings = {"actd-first", "actd-last"})
+void besideTheUsualPekkoModules_allWorkInEitherOrder(String project) throws Exception {
+    var output = projects.runMain(project, "-Dport=" + Ports.free(), "-Dmanagement.port=" + Ports.free());
+    for (var line : List.of("jackson: {\"item\":\"tea\"}", "management: 200", "grpc: revision 2")) {
+        assertTrue(output.contains(line), output);
+    }
+}
+
+@AfterAll
     static void deleteLinks() throws IOException {
         projects.deleteLinks();
     }
