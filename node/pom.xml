@@ -27,7 +27,13 @@
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-management_${scala.binary.version}</artifactId>
+    </dependency>
+    <!-- It adds itself to an application's Pekko Management, which then cannot start without Pekko Cluster. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- Reads PEM files, which Java does not; makes self-signed certificates. -->
     <dependency>

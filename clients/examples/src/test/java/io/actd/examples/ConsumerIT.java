@@ -64,7 +64,7 @@ class ConsumerIT {
         projects.write("library/src/main/java/Library.java", "class Library {}");
         projects.create(
                 "application",
-                dependency("example", "library", "1") + node + dependency("org.slf4j", "slf4j-simple", "2.0.17"));
+                dependency("example", "library", "1") + node + dependency("org.apache.pekko", "pekko-management-cluster-http_2.13", "1.1.1") + dependency("org.slf4j", "slf4j-simple", "2.0.17"));
         var bom = take(xml, "pekko-bom");
 projects.addToPom("application", bom);
         projects.write("application" + MAIN, template("Embedded", embedded));

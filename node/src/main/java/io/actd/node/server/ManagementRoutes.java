@@ -1,6 +1,7 @@
 package io.actd.node.server;
 
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -17,9 +18,10 @@ final class ManagementRoutes {
     private ManagementRoutes() {}
 
     static Route of(ActorSystem<?> member, PekkoCluster cluster) {
-        var view = Directives.extractRequest(request -> cluster.current()
-                .map(system -> ClusterHttpManagementRoutes.readOnly(Cluster.get(system)))
-                .orElseGet(ManagementRoutes::unavailable));
+        // The library is optional. Linking it here fails the start without it, and not the first request.
+        Function<Cluster, Route> routes = ClusterHttpManagementRoutes::readOnly;
+        var view = Directives.extractRequest(
+                request -> cluster.current().map(Cluster::get).map(routes).orElseGet(ManagementRoutes::unavailable));
         return PekkoManagement.get(member).getRoutes().orElse(view);
     }
 
