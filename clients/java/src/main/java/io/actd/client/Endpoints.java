@@ -5,12 +5,17 @@ import com.google.common.util.concurrent.Futures;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthGrpc;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All endpoints and the current one, which receives every call until it fails, stops responding or is not ready. */
@@ -18,13 +23,43 @@ final class Endpoints {
     private static final Duration HEALTH_CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private volatile long checkedNanos = System.nanoTime();
-    private final List<Endpoint> all = new ArrayList<>();
-    private final AtomicInteger current = new AtomicInteger();
+    private final Settings settings;
 
-    /** Shuffles the endpoints, so that not all clients use the same member. */
+    /** An immutable list that begins with the current endpoint. It is replaced under the lock. */
+    private volatile List<Endpoint> all = List.of();
+
+    private Map<URI, Endpoint> byUrl = Map.of(); // guarded by this
+    private boolean closed; // guarded by this
+
     Endpoints(Settings settings) {
-        for (var url : settings.endpoints()) all.add(new Endpoint(url, settings));
-        Collections.shuffle(all);
+        this.settings = settings;
+        set(settings.endpoints());
+    }
+
+    /**
+     * Replaces the endpoints. Those that remain keep their connections and their order. The new ones are shuffled, so
+     * that not all clients use the same member.
+     */
+    void set(List<URI> urls) {
+        // Closing a channel runs the listeners of its calls, which take other locks.
+        replace(urls).forEach(Endpoint::close);
+    }
+
+    /** Returns the removed endpoints. */
+    private synchronized Collection<Endpoint> replace(List<URI> urls) {
+        if (closed) return List.of();
+        var removed = new HashMap<>(byUrl);
+        var wanted = new HashMap<URI, Endpoint>();
+        for (var url : Set.copyOf(urls)) {
+            wanted.put(url, Objects.requireNonNullElseGet(removed.remove(url), () -> new Endpoint(url, settings)));
+        }
+        var shuffled = new ArrayList<>(wanted.values());
+        Collections.shuffle(shuffled);
+        byUrl = wanted;
+        all = Stream.concat(all.stream().filter(shuffled::contains), shuffled.stream())
+                .distinct()
+                .toList();
+        return removed.values();
     }
 
     boolean isSingle() {
@@ -32,24 +67,22 @@ final class Endpoints {
     }
 
     Endpoint current() {
-        return all.get(current.get());
+        return all.get(0);
     }
 
     /** The current endpoint, or the next that was not tried; null if all were tried. */
     @Nullable
     Endpoint next(Collection<Endpoint> tried) {
-        int first = current.get();
-        for (int i = 0; i < all.size(); i++) {
-            var endpoint = all.get((first + i) % all.size());
+        for (var endpoint : all) {
             if (!tried.contains(endpoint)) return endpoint;
         }
         return null;
     }
 
     /** Makes later calls start at the next endpoint, if {@code endpoint} is the current one. */
-    void failOver(Endpoint endpoint) {
-        int now = current.get();
-        if (all.get(now) == endpoint) current.compareAndSet(now, (now + 1) % all.size());
+    synchronized void failOver(Endpoint endpoint) {
+        if (current() != endpoint) return;
+        all = Stream.concat(all.stream().skip(1), Stream.of(endpoint)).toList();
     }
 
     /** Leaves the current endpoint if its member reports that it is much slower than the others. Does not block. */
@@ -77,6 +110,9 @@ final class Endpoints {
     }
 
     void close() {
+        synchronized (this) {
+            closed = true;
+        }
         all.forEach(Endpoint::close);
     }
 }

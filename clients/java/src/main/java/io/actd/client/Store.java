@@ -68,6 +68,19 @@ public final class Store implements AutoCloseable {
         return new Store(settings);
     }
 
+    /**
+     * Replaces the endpoints. Calls, watches and sessions at a removed endpoint continue at another, as after a lost
+     * connection. {@link #settings} keeps the initial endpoints.
+     *
+     * @param urls as for {@link Settings#of}
+     * @throws IllegalArgumentException if there is none, or one is not a URL
+     */
+    public void setEndpoints(String... urls) {
+        var parsed = Settings.of(urls);
+        var tls = settings.tls();
+        endpoints.set((tls == null ? parsed : parsed.withTls(tls)).endpoints());
+    }
+
     static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

@@ -237,4 +237,20 @@ class FaultTest extends ServerTest {
         assertThrows(StoreException.class, () -> closed.get("h"));
         assertThrows(StoreException.class, () -> closed.watch("h", change -> {}));
     }
+
+    @Test
+    void endpointsReplaced_callsAndWatchesMove() throws Exception {
+        try (var old = new TcpProxy(server.url());
+                var client = Store.connect(old.url())) {
+            var seen = new CompletableFuture<Change>();
+            client.watch("moved", seen::complete);
+            old.pause();
+            var inFlight = client.async().get("moved").toCompletableFuture();
+            client.setEndpoints(server.url());
+            assertEquals(Optional.empty(), inFlight.join());
+            client.put("moved", "yes");
+            assertEquals("yes", seen.get(1, TimeUnit.MINUTES).keyValue().asString());
+            assertThrows(IllegalArgumentException.class, client::setEndpoints);
+        }
+    }
 }
