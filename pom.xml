@@ -39,6 +39,7 @@
     <module>clients/junit5</module>
     <module>clients/pekko</module>
     <module>clients/pekko-persistence</module>
+    <module>clients/pekko-embedded</module>
     <module>clients/examples</module>
     <module>testing/testkit</module>
     <module>testing/simulation</module>

@@ -100,7 +100,7 @@
     <!-- The last of the published modules, for which a parallel build must wait. -->
     <dependency>
       <groupId>io.actd</groupId>
-      <artifactId>actd-pekko-persistence</artifactId>
+      <artifactId>actd-pekko-embedded</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
       <exclusions>

@@ -40,6 +40,11 @@
         <artifactId>actd-pekko-persistence</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-pekko-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -81,11 +81,12 @@ public final class EmbeddedMember {
      * @throws IllegalArgumentException if a flag is unknown or its value is invalid
      */
     public static Behavior<Command> create(Map<String, String> flags) {
-        return create(flags, new Failpoints());
+        return create(NodeConfig.parse(flags), new Failpoints());
     }
 
-    static Behavior<Command> create(Map<String, String> flags, Failpoints failpoints) {
-        return Behaviors.setup(new EmbeddedMember(NodeConfig.parse(flags), failpoints)::start);
+    /** Like {@link #create(Map)}, for actd's own modules, which choose the member's extensions. */
+    public static Behavior<Command> create(NodeConfig config, Failpoints failpoints) {
+        return Behaviors.setup(new EmbeddedMember(config, failpoints)::start);
     }
 
     private Behavior<Command> start(ActorContext<Command> context) {

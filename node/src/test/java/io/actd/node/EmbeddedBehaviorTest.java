@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.ServiceStatus.Phase;
+import io.actd.node.config.NodeConfig;
 import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.testkit.MemberFlags;
@@ -101,8 +102,8 @@ class EmbeddedBehaviorTest {
     void memberEnds_applicationRestartsItAndKeepsItsSubscription() {
         var failpoints = new Failpoints();
         failpoints.arm("actor-space-monitor", name -> {});
-        var member = kit.spawn(
-                Behaviors.supervise(EmbeddedMember.create(flags, failpoints)).onFailure(SupervisorStrategy.restart()));
+        var member = kit.spawn(Behaviors.supervise(EmbeddedMember.create(NodeConfig.parse(flags), failpoints))
+                .onFailure(SupervisorStrategy.restart()));
         member.tell(new EmbeddedMember.Subscribe(statuses.ref()));
         while (statuses.receiveMessage().phase() != Phase.SERVING) continue;
         failpoints.arm("actor-space-monitor", name -> {

@@ -85,6 +85,11 @@ public final class ActdStore implements Extension {
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "actd", this::close);
         system.registerOnTermination(store::close);
+        // An embedded store has no members yet, and reports its own errors.
+        if (!system.settings().config().hasPath("actd.embedded.role")) openFirstSession();
+    }
+
+    private void openFirstSession() {
         // Opens a session now to log configuration errors early: lease-majority
         // first needs the store when the network has split.
         session().whenComplete((opened, failure) -> {

@@ -5,6 +5,7 @@ import io.actd.extensions.AutoJoin;
 import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
+import io.actd.extensions.Url;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -20,10 +21,12 @@ import io.actd.statemachine.Table;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;
 import io.grpc.MethodDescriptor;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +36,23 @@ public final class ManagedExtension implements Extension, StateExtension {
     static final Bucket BUCKET = Bucket.EXTENSION_14;
 
     private static final Logger log = LoggerFactory.getLogger(ManagedExtension.class);
+
+    private final Supplier<List<Url>> discovered;
+
+    /** Creates the extension for members that find each other only by their flags. */
+    public ManagedExtension() {
+        this(List::of);
+    }
+
+    /**
+     * Creates the extension for one member whose host knows further addresses.
+     *
+     * @param discovered returns peer URLs in addition to {@code --discovery-peer-urls}; called repeatedly, on any
+     *     thread
+     */
+    public ManagedExtension(Supplier<List<Url>> discovered) {
+        this.discovered = discovered;
+    }
 
     @Override
     public NamedBucket bucket() {
@@ -68,12 +88,12 @@ public final class ManagedExtension implements Extension, StateExtension {
 
     @Override
     public Optional<AutoJoin> autoJoin(Flags flags) {
-        return ManagedFlags.mode(flags);
+        return ManagedFlags.mode(flags, discovered);
     }
 
     @Override
     public void validate(Flags flags) {
-        ManagedFlags.mode(flags);
+        ManagedFlags.mode(flags, discovered);
     }
 
     @Override

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Reads the flags of managed membership. An invalid value causes an {@link IllegalArgumentException} with a message for
@@ -28,7 +30,7 @@ final class ManagedFlags {
     }
 
     /** Validates and reads the flags; empty for manual membership. */
-    static Optional<AutoJoin> mode(Flags flags) {
+    static Optional<AutoJoin> mode(Flags flags, Supplier<List<Url>> discovered) {
         if (!isEnabled(flags)) {
             for (var flag : List.of(
                     "initial-members",
@@ -54,7 +56,10 @@ final class ManagedFlags {
                 .build();
         var error = JoinAcceptor.check(process);
         if (error != null) throw new IllegalArgumentException("with --voters, " + error);
-        return Optional.of(new ManagedMode(process, discoveryUrls(flags), flags.text("zone")));
+        var configured = discoveryUrls(flags);
+        Supplier<List<Url>> all = () ->
+                Stream.concat(configured.stream(), discovered.get().stream()).toList();
+        return Optional.of(new ManagedMode(process, all, flags.text("zone")));
     }
 
     /** Returns the initial values of the replicated settings. */

@@ -15,14 +15,20 @@ import io.actd.protocol.join.ProcessFlags;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Managed membership as the start protocol and the process see it. {@code --voters} turns it on.
  *
  * @param processFlags what this process tells the others about itself
- * @param discoveryUrls not empty
+ * @param discovery returns the current discovery URLs, and at least one
  */
-record ManagedMode(ProcessFlags processFlags, List<Url> discoveryUrls, String zone) implements AutoJoin {
+record ManagedMode(ProcessFlags processFlags, Supplier<List<Url>> discovery, String zone) implements AutoJoin {
+    @Override
+    public List<Url> discoveryUrls() {
+        return discovery.get();
+    }
+
     @Override
     public String flag() {
         return "--voters";

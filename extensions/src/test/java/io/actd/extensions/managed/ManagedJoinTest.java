@@ -59,7 +59,7 @@ class ManagedJoinTest {
                 ELECTION_TIMEOUT,
                 true,
                 false,
-                new ManagedMode(process, List.of(), ""));
+                new ManagedMode(process, List::of, ""));
     }
 
     private Process start(String address, ProcessFlags.Builder flags, Incarnation recorded) {

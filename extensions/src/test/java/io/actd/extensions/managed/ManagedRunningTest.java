@@ -20,7 +20,7 @@ class ManagedRunningTest extends RunningContract {
     @Override
     protected MembershipMode mode(String name, String peerUrl) {
         return new ManagedMode(
-                ProcessFlags.newBuilder().setName(name).addPeerUrls(peerUrl).build(), List.of(), "");
+                ProcessFlags.newBuilder().setName(name).addPeerUrls(peerUrl).build(), List::of, "");
     }
 
     @Test

@@ -65,7 +65,9 @@ class ArchitectureTest {
                 "java",
                 "client",
                 "pekko-persistence",
-                "pekko/persistence");
+                "pekko/persistence",
+                "pekko-embedded",
+                "pekko/embedded");
         for (var module : Repository.MODULES) {
             if (module.equals("testing/fuzzing")) continue; // its tests call package-private parsers
             var name = module.substring(module.indexOf('/') + 1);
