@@ -27,7 +27,7 @@
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>
-      <artifactId>actd-pekko</artifactId>
+      <artifactId>actd-pekko-embedded</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -40,11 +40,6 @@
           <artifactId>lmdbjava</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.actd</groupId>
-      <artifactId>actd-pekko-persistence</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -83,12 +78,6 @@
     <dependency>
       <groupId>io.actd</groupId>
       <artifactId>actd-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- actd-junit5 lacks the native library for an Intel Mac. -->
-    <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

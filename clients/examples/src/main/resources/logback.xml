@@ -1,6 +1,6 @@
 <configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder><pattern>node ${HTTP_PORT:-8081} | %d{HH:mm:ss} %-5level %msg%n%ex{3}</pattern></encoder>
+    <encoder><pattern>node ${NODE:-1} | %d{HH:mm:ss} %-5level %msg %kvp%n%ex{3}</pattern></encoder>
   </appender>
   <logger name="io.actd.examples" level="INFO"/>
   <root level="WARN"><appender-ref ref="console"/></root>

@@ -11,56 +11,81 @@ import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
-import io.actd.testkit.Ports;
+import io.actd.testkit.SocketOwner;
+import io.actd.testkit.TcpProxy;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the auction service with its script, which starts three nodes and three members of actd, and kills processes
- * with SIGKILL. All processes append to one log file, so the order of its lines is the order in time.
+ * Runs the auction service with its script. Each node is a process with a member of the store, and all connections
+ * between the nodes pass proxies. All processes append to one log file, so the order of its lines is the order in time.
  */
 @Tag("rotating")
 class AuctionServiceIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("actd.timeout", 180));
     private static final Pattern LIFECYCLE = Pattern.compile("node (\\d+) .* auction (\\S+) (started|stopped)");
+    private static final Pattern KILLED = Pattern.compile("the test has killed node (\\d)");
+    private static final int MAX_NODES = 5;
 
-    private final int[] memberPorts = Ports.free(6);
-    private final int[] httpPorts = Ports.free(3);
+    /** It leaves CPU time for the nodes that start. */
+    private static final Duration BID_INTERVAL = Duration.ofMillis(100);
+
+    /** The example has fixed ports, so each run gets loopback addresses of its own. */
+    private final String subnet = "127.%d.%d."
+            .formatted(
+                    ThreadLocalRandom.current().nextInt(1, 255),
+                    ThreadLocalRandom.current().nextInt(256));
+
+    private final String proxyHost = subnet + 1;
+    private final String nodeHost = subnet + 2;
+    private final List<TcpProxy> proxies = new ArrayList<>();
+
+    /** The link between each pair of nodes. */
+    private final Map<Set<Integer>, TcpProxy.Link> links = new ConcurrentHashMap<>();
+
+    /** The nodes that are running, by their numbers. */
+    private final Map<Integer, ProcessHandle> nodes = new ConcurrentHashMap<>();
+
     private final HttpClient http = HttpClient.newHttpClient();
-    private final List<ExternalMember> scripts = new ArrayList<>();
+    private final List<ExternalMember> scripts = new CopyOnWriteArrayList<>();
 
     /**
      * For each auction, the last acknowledged bid. The amounts are 1, 2, 3 and so on, so it is also the number of bids.
      */
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
-
-    /** For the port of each killed node, the number of lines in the log when the node was dead. */
-    private final Map<String, Integer> killedAtLine = new HashMap<>();
 
     private volatile boolean bidding = true;
 
@@ -70,46 +95,136 @@ class AuctionServiceIT {
     @TempDir
     Path logs;
 
+    @BeforeEach
+    void startProxies() throws IOException {
+        for (int node = 1; node <= MAX_NODES; node++) {
+            int to = node;
+            for (int port : List.of(17350 + node, 18350 + node, 19350 + node)) {
+                proxies.add(new TcpProxy(
+                        new InetSocketAddress(proxyHost, port),
+                        "http://" + nodeHost + ":" + port,
+                        socket -> route(socket, to)));
+            }
+        }
+    }
+
+    /** While the script starts three nodes, their processes are unknown. No partition affects their connections. */
+    private Optional<TcpProxy.Route> route(Socket socket, int to) {
+        if (nodes.isEmpty()) return Optional.of(new TcpProxy.Route(new TcpProxy.Link(), new TcpProxy.Link()));
+        return SocketOwner.of(socket, nodes.entrySet(), node -> node.getValue().pid())
+                .map(from -> links.computeIfAbsent(Set.copyOf(List.of(from.getKey(), to)), pair -> new TcpProxy.Link()))
+                .map(link -> new TcpProxy.Route(link, link));
+    }
+
     @AfterEach
-    void killAll() {
+    void killAll() throws IOException {
         bidding = false;
         scripts.forEach(ExternalMember::close);
         http.shutdownNow();
+        for (var proxy : proxies) proxy.close();
     }
 
     @Test
-    @Timeout(600)
-    void nodeAndLeaderKilledUnderLoad_eachBidCountsOnceAndAuctionsComeBack() throws Exception {
-        var script = run();
-        awaitLine("serving client traffic"); // the members and the nodes each get the whole timeout to start
-        awaitLine("the service is ready");
-        try (var store = Store.connect(Settings.of(endpoints()).withTimeout(TIMEOUT))) {
-            // The node with the singleton is the oldest one, so it also runs the shard coordinators.
-            var oldest = awaitLine("node (\\d+) .* the janitor runs").group(1);
-            while (acknowledged.size() < 6 || !runningAuctions().containsValue(oldest)) {
-                acknowledged.put(open(3600), 0L);
-            }
-
+    @Timeout(1200)
+    void updatedKilledPartitionedScaledAndRestarted_eachBidCountsOnce() throws Exception {
+        startThreeNodes();
+        var endpoints = IntStream.rangeClosed(1, 3).mapToObj(this::memberUrl).toArray(String[]::new);
+        try (var store = Store.connect(Settings.of(endpoints).withTimeout(TIMEOUT))) {
+            while (acknowledged.size() < 6) acknowledged.put(open(3600), 0L);
             var bidders = acknowledged.keySet().stream().map(this::startBidder).toList();
-            awaitMoreBids(20);
             rescale(store, 2, "0000-0511|0512-1023");
-            killLeader(store);
             rescale(store, 4, "0000-0255|0256-0511|0512-0767|0768-1023");
-            killNode(oldest);
+
+            for (int node = 3; node >= 1; node--) {
+                stop(node);
+                start(node);
+            }
+            // The oldest node runs the singleton and the shard coordinators.
+            makeLeader(store, 3);
+            kill(3);
             rescale(store, 2, "0000-0511|0512-1023");
-            awaitMoreBids(20);
+            awaitMoreBids();
+            start(3);
+
+            makeLeader(store, 2);
+            isolateUntilItExits(2);
+            start(2);
+
+            start(4, 5);
+            assertEquals(
+                    Map.of(false, 3L, true, 2L),
+                    store.cluster().members().stream()
+                            .collect(Collectors.partitioningBy(member -> member.learner(), Collectors.counting())));
+            stop(4, 5);
+            awaitMoreBids();
             bidding = false;
             bidders.forEach(CompletableFuture::join);
 
+            kill(1, 2, 3);
+            var script = startThreeNodes();
+            assertAuctionsComeBack(script);
             assertEachBidIsCountedOnce(store);
-            assertAuctionsComeBackOnANewNode();
             assertClosedAuctionIsDeleted(store);
             awaitTrue("all auctions to run", () -> runningAuctions().keySet().containsAll(acknowledged.keySet()));
+            assertEquals(0, script.terminate(), this::logTail);
         }
-        scripts.getLast().terminate();
-        assertEquals(0, script.terminate(), this::logTail);
-        assertTrue(IntStream.of(memberPorts).noneMatch(Ports::isOpen));
+        assertTrue(nodes.values().stream().noneMatch(ProcessHandle::isAlive));
         assertEquals(List.of(workingDirectory.resolve("auctions.etcd")), MavenProjects.list(workingDirectory));
+    }
+
+    private ExternalMember startThreeNodes() {
+        var script = run();
+        awaitLine(script, "the service is ready");
+        for (int node = 1; node <= 3; node++) {
+            var pid = awaitLine(script, "process (\\d+) serves .*:808" + node).group(1);
+            nodes.put(node, ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+        }
+        return script;
+    }
+
+    private void start(int... numbers) {
+        for (int node : numbers)
+            nodes.put(node, ProcessHandle.of(run("node", "" + node).pid()).orElseThrow());
+        for (int node : numbers) {
+            await("the readiness of node " + node, () -> send(node, "GET", "/ready")
+                    .filter(response -> response.statusCode() == 200));
+        }
+        awaitMoreBids();
+    }
+
+    private void stop(int... numbers) {
+        end(ProcessHandle::destroy, numbers);
+    }
+
+    private void kill(int... numbers) throws IOException {
+        end(ProcessHandle::destroyForcibly, numbers);
+        for (int node : numbers) {
+            Files.writeString(
+                    logs.resolve("output"), "the test has killed node " + node + "\n", StandardOpenOption.APPEND);
+        }
+    }
+
+    private void end(Consumer<ProcessHandle> signal, int... numbers) {
+        for (int node : numbers) signal.accept(nodes.get(node));
+        for (int node : numbers) {
+            awaitTrue("the end of node " + node, () -> !nodes.get(node).isAlive());
+            nodes.remove(node);
+        }
+    }
+
+    /** The split brain resolver downs the node, because it cannot get the lease. The others must survive. */
+    private void isolateUntilItExits(int node) {
+        for (int other : nodes.keySet()) {
+            if (other != node) links.get(Set.of(node, other)).block();
+        }
+        end(process -> {}, node);
+        awaitMoreBids();
+        assertTrue(nodes.values().stream().allMatch(ProcessHandle::isAlive), this::logTail);
+        links.values().forEach(TcpProxy.Link::open);
+    }
+
+    private void makeLeader(Store store, int node) {
+        store.cluster().moveLeader(store.cluster().status(memberUrl(node)).memberId());
     }
 
     /**
@@ -136,16 +251,11 @@ class AuctionServiceIT {
     }
 
     /**
-     * The new node has only the journal to tell it which auctions exist, and what their bids were. It gets no request.
+     * The nodes have only the journal to tell them which auctions exist, and what their bids were. They get no request.
      */
-    private void assertAuctionsComeBackOnANewNode() {
-        for (int port : httpPorts) {
-            if (!killedAtLine.containsKey("" + port)) killNode("" + port);
-        }
-        httpPorts[0] = Ports.free();
-        run("node", "" + httpPorts[0]);
+    private void assertAuctionsComeBack(ExternalMember script) {
         acknowledged.forEach((id, amount) -> {
-            var recovered = awaitLine("node " + httpPorts[0] + " .* auction " + id + " started with (\\d+) bids");
+            var recovered = awaitLine(script, "auction " + id + " started with (\\d+) bids");
             assertEquals(amount, Long.valueOf(recovered.group(1)), id);
         });
     }
@@ -153,24 +263,24 @@ class AuctionServiceIT {
     private void assertClosedAuctionIsDeleted(Store store) {
         var id = open(0);
         awaitValue(store, "results/auctions/" + id, "sold to nobody for 0");
-        awaitLine("deleted the events of auction\\|" + id);
+        awaitLine(scripts.getLast(), "deleted the events of auction\\|" + id);
         var keys = store.get(Op.get(Keys.prefix("pekko/")).keysOnly()).keyValues().stream()
                 .map(KeyValue::key);
         assertEquals(List.of(), keys.filter(key -> key.toString().contains(id)).toList());
     }
 
-    /** Returns the port of each running auction's node. Fails if an auction has ever started while it ran elsewhere. */
+    /**
+     * Returns the number of each running auction's node. Fails if an auction has ever started while it ran elsewhere.
+     */
     private Map<String, String> runningAuctions() {
         var running = new HashMap<String, String>();
-        var lines = lines();
-        for (int i = 0; i < lines.size(); i++) {
-            for (var killed : killedAtLine.entrySet()) {
-                if (killed.getValue() == i) running.values().removeIf(killed.getKey()::equals);
-            }
-            var event = LIFECYCLE.matcher(lines.get(i));
+        for (var line : scripts.getFirst().log().all()) {
+            var killed = KILLED.matcher(line);
+            if (killed.find()) running.values().removeIf(killed.group(1)::equals);
+            var event = LIFECYCLE.matcher(line);
             if (!event.find()) continue;
             if (event.group(3).equals("stopped")) running.remove(event.group(2), event.group(1));
-            else assertNull(running.put(event.group(2), event.group(1)), "it still ran on a node: " + lines.get(i));
+            else assertNull(running.put(event.group(2), event.group(1)), "it still ran on a node: " + line);
         }
         return running;
     }
@@ -180,47 +290,20 @@ class AuctionServiceIT {
         command.add(Path.of("run-auctions").toAbsolutePath().toString());
         command.addAll(List.of(arguments));
         var environment = Map.of(
-                "MEMBER_PORTS", join(memberPorts, ","),
-                "HTTP_PORTS", join(httpPorts, " "),
-                "ACTD_JAVA_HOME", System.getProperty("java.home"),
-                "ACTD_JAVA_OPTS", "-XX:TieredStopAtLevel=1",
-                "ACTD_NO_REBUILD", "1");
+                "AUCTIONS_HOST",
+                proxyHost,
+                "BIND_HOST",
+                nodeHost,
+                "ACTD_JAVA_HOME",
+                System.getProperty("java.home"),
+                "ACTD_NO_REBUILD",
+                "1");
         scripts.add(new ExternalMember(command, environment, logs.resolve("output")));
         return scripts.getLast();
     }
 
-    private static String join(int[] ports, String separator) {
-        return IntStream.of(ports).mapToObj(Integer::toString).collect(Collectors.joining(separator));
-    }
-
-    private String memberUrl(int index) {
-        return "http://127.0.0.1:" + memberPorts[2 * index];
-    }
-
-    private String endpoints() {
-        return IntStream.range(0, 3).mapToObj(this::memberUrl).collect(Collectors.joining(","));
-    }
-
-    private void killLeader(Store store) throws IOException {
-        int leader = await("a leader", () -> IntStream.range(0, 3)
-                .boxed()
-                .filter(i -> {
-                    var status = store.cluster().status(memberUrl(i));
-                    return status.leaderId() == status.memberId();
-                })
-                .findAny());
-        kill(Files.readString(workingDirectory.resolve("auctions.etcd/m" + (leader + 1) + ".pid")));
-    }
-
-    private void killNode(String port) {
-        kill(awaitLine("process (\\d+) serves http://127.0.0.1:" + port).group(1));
-        killedAtLine.put(port, lines().size());
-    }
-
-    private void kill(String pid) {
-        var process = ProcessHandle.of(Long.parseLong(pid.strip())).orElseThrow();
-        process.destroyForcibly();
-        awaitTrue("the end of process " + pid, () -> !process.isAlive());
+    private String memberUrl(int node) {
+        return "http://" + nodeHost + ":1835" + node;
     }
 
     private String open(int seconds) {
@@ -237,6 +320,7 @@ class AuctionServiceIT {
                             assertEquals("the highest bid is " + amount + "\n", response.body());
                         }
                         acknowledged.put(id, amount);
+                        LockSupport.parkNanos(BID_INTERVAL.toNanos());
                     }
                 },
                 Thread::startVirtualThread);
@@ -245,29 +329,33 @@ class AuctionServiceIT {
     /** Repeats the request at random nodes until its outcome is known. */
     private HttpResponse<String> post(String path) {
         return await("a response to " + path, () -> {
-            int port = httpPorts[ThreadLocalRandom.current().nextInt(httpPorts.length)];
-            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .POST(HttpRequest.BodyPublishers.noBody());
-            return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                    .handle((response, failure) -> Optional.ofNullable(response))
-                    .join()
-                    .filter(response -> response.statusCode() != 503);
+            int node = ThreadLocalRandom.current().nextInt(1, MAX_NODES + 1);
+            if (!nodes.containsKey(node)) return Optional.empty();
+            return send(node, "POST", path).filter(response -> response.statusCode() != 503);
         });
     }
 
-    private void awaitMoreBids(int count) {
+    private Optional<HttpResponse<String>> send(int node, String method, String path) {
+        var request = HttpRequest.newBuilder(URI.create("http://" + nodeHost + ":808" + node + path))
+                .version(HttpClient.Version.HTTP_1_1)
+                .method(method, HttpRequest.BodyPublishers.noBody());
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .handle((response, failure) -> Optional.ofNullable(response))
+                .join();
+    }
+
+    private void awaitMoreBids() {
         Map.copyOf(acknowledged)
-                .forEach((id, before) -> awaitTrue("bids for " + id, () -> acknowledged.get(id) >= before + count));
+                .forEach((id, before) -> awaitTrue("bids for " + id, () -> acknowledged.get(id) >= before + 10));
     }
 
     private void awaitValue(Store store, String key, String value) {
         await(key + " = " + value, () -> store.get(key).map(KeyValue::asString).filter(value::equals));
     }
 
-    private MatchResult awaitLine(String regex) {
+    private MatchResult awaitLine(ExternalMember script, String regex) {
         var pattern = Pattern.compile(regex);
-        return await(regex, () -> lines().stream()
+        return await(regex, () -> script.log().all().stream()
                 .flatMap(line -> pattern.matcher(line).results())
                 .findFirst());
     }
@@ -278,17 +366,10 @@ class AuctionServiceIT {
 
     private <T> T await(String what, Supplier<Optional<T>> value) {
         try {
-            return Polling.await(what, TIMEOUT, Duration.ofMillis(100), () -> {
-                assertTrue(scripts.getFirst().isAlive(), "the script has exited");
-                return value.get();
-            });
+            return Polling.await(what, TIMEOUT, Duration.ofMillis(100), value);
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "\n" + logTail(), e);
         }
-    }
-
-    private List<String> lines() {
-        return scripts.getFirst().log().all();
     }
 
     private String logTail() {

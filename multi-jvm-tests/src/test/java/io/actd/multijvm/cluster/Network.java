@@ -2,6 +2,7 @@ package io.actd.multijvm.cluster;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerConfig;
+import io.actd.testkit.SocketOwner;
 import io.actd.testkit.TcpProxy;
 import io.actd.testkit.TcpProxy.Link;
 import io.actd.testkit.TcpProxy.Route;
@@ -34,7 +35,7 @@ final class Network {
      */
     TcpProxy proxyFor(ServerConfig member) {
         try {
-            return new TcpProxy(member.peerUrl(), socket -> SocketOwner.of(socket, running.get())
+            return new TcpProxy(member.peerUrl(), socket -> SocketOwner.of(socket, running.get(), ClusterMember::pid)
                     .map(from -> new Route(link(from.name(), member.name()), link(member.name(), from.name()))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

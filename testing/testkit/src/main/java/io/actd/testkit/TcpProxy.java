@@ -3,6 +3,7 @@ package io.actd.testkit;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -103,9 +104,15 @@ public final class TcpProxy implements Closeable {
      * @param router chooses the links of each accepted connection; the proxy closes a connection without a route
      */
     public TcpProxy(String target, @Nullable Function<Socket, Optional<Route>> router) throws IOException {
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target, router);
+    }
+
+    /** Like {@link #TcpProxy(String, Function)}, but listens at this address. */
+    public TcpProxy(InetSocketAddress address, String target, @Nullable Function<Socket, Optional<Route>> router)
+            throws IOException {
         this.target = URI.create(target);
         this.router = router != null ? router : client -> Optional.of(new Route(ownLink, ownLink));
-        this.serverSocket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        this.serverSocket = new ServerSocket(address.getPort(), 50, address.getAddress());
         Thread.ofVirtual().start(this::accept);
     }
 
@@ -116,7 +123,7 @@ public final class TcpProxy implements Closeable {
 
     /** Returns the URL at which clients reach the server through this proxy. */
     public String url() {
-        return "http://127.0.0.1:" + serverSocket.getLocalPort();
+        return "http://" + serverSocket.getInetAddress().getHostAddress() + ":" + serverSocket.getLocalPort();
     }
 
     private void accept() {

@@ -1,6 +1,7 @@
 package io.actd.examples.auctions;
 
 import com.typesafe.config.ConfigFactory;
+import io.actd.pekko.embedded.EmbeddedStore;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -14,17 +15,20 @@ import org.apache.pekko.management.javadsl.PekkoManagement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One node of the service. It needs no code to join the cluster: see {@code auctions.conf}. */
+/** One node of the service. It needs no code to run its member of the store: see {@code auctions.conf}. */
 public final class AuctionService {
     /** This initializes logging before Pekko's threads use it. */
     private static final Logger LOG = LoggerFactory.getLogger(AuctionService.class);
 
     private AuctionService() {}
 
-    /** Starts the node. The environment variables {@code ACTD_ENDPOINTS} and {@code HTTP_PORT} configure it. */
+    /** Starts the node. The script {@code run-auctions} sets its environment variables. */
     public static void main(String[] args) {
         var config = ConfigFactory.load("auctions");
         var system = ActorSystem.create(Behaviors.empty(), "auctions", config);
+
+        // The coordinator reads the remembered entities from the journal, and has no lease to wait for.
+        EmbeddedStore.available(system).toCompletableFuture().join();
 
         var sharding = ClusterSharding.get(system);
         sharding.init(Entity.of(Auction.TYPE, Auction::create));
@@ -35,7 +39,7 @@ public final class AuctionService {
 
         int port = config.getInt("auctions.http-port");
         Http.get(system)
-                .newServerAt("127.0.0.1", port)
+                .newServerAt(config.getString("auctions.http-host"), port)
                 .bind(new AuctionRoutes(sharding)
                         .routes()
                         .orElse(PekkoManagement.get(system).getRoutes()))

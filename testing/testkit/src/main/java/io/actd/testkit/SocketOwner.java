@@ -1,15 +1,17 @@
-package io.actd.multijvm.cluster;
+package io.actd.testkit;
 
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** Finds the process at the other end of a loopback connection, with the socket table of Linux. */
-final class SocketOwner {
+public final class SocketOwner {
     private static final List<Path> TABLES = List.of(Path.of("/proc/net/tcp6"), Path.of("/proc/net/tcp"));
     private static final int LOCAL = 1;
     private static final int REMOTE = 2;
@@ -17,10 +19,10 @@ final class SocketOwner {
 
     private SocketOwner() {}
 
-    /** Returns the member that has opened the connection which this socket has accepted. */
-    static Optional<ClusterMember> of(Socket accepted, List<ClusterMember> members) {
-        return inode(accepted.getPort(), accepted.getLocalPort()).flatMap(inode -> members.stream()
-                .filter(member -> holds(member.pid(), "socket:[" + inode + "]"))
+    /** Returns the process that has opened the connection which this socket has accepted. */
+    public static <T> Optional<T> of(Socket accepted, Collection<T> processes, ToLongFunction<T> pid) {
+        return inode(accepted.getPort(), accepted.getLocalPort()).flatMap(inode -> processes.stream()
+                .filter(process -> holds(pid.applyAsLong(process), "socket:[" + inode + "]"))
                 .findFirst());
     }
 
@@ -40,7 +42,7 @@ final class SocketOwner {
                         .findFirst();
                 if (inode.isPresent()) return inode;
             } catch (IOException noSuchTable) {
-                continue; // a kernel without IPv6
+                // a kernel without IPv6
             }
         }
         return Optional.empty();
