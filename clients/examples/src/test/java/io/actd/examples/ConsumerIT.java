@@ -1,8 +1,5 @@
 package io.actd.examples;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,11 +8,14 @@ import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Builds and runs the examples of the README and the Java and Pekko guides in new Maven projects, with the dependencies
@@ -64,15 +66,18 @@ class ConsumerIT {
         projects.write("library/src/main/java/Library.java", "class Library {}");
         projects.create(
                 "application",
-                dependency("example", "library", "1") + node + dependency("org.apache.pekko", "pekko-management-cluster-http_2.13", "1.1.1") + dependency("org.slf4j", "slf4j-simple", "2.0.17"));
+                dependency("example", "library", "1")
+                        + node
+                        + dependency("org.apache.pekko", "pekko-management-cluster-http_2.13", "1.1.1")
+                        + dependency("org.slf4j", "slf4j-simple", "2.0.17"));
         var bom = take(xml, "pekko-bom");
-projects.addToPom("application", bom);
+        projects.addToPom("application", bom);
         projects.write("application" + MAIN, template("Embedded", embedded));
         projects.write("application/src/main/resources/application.conf", "pekko.actor.provider = ${not.resolvable}");
 
         createBesidePekkoModules(node, bom);
 
-var junit5 = take(xml, "actd-junit5");
+        var junit5 = take(xml, "actd-junit5");
         projects.create("junit5", junit5);
         projects.create("orders", junit5 + newerPekko);
         projects.write("orders/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
@@ -104,42 +109,55 @@ var junit5 = take(xml, "actd-junit5");
         projects.write("pekko" + MAIN, template("Pekko", String.join("", blocks(PEKKO_PAGES, "java"))));
         projects.write("pekko/src/main/resources/application.conf", String.join("", blocks(PEKKO_PAGES, "hocon")));
 
+        var guide = List.of("docs/how-to/embed-the-store-in-pekko.md");
+        projects.create("own-store", take(blocks(guide, "xml"), "actd-pekko-embedded"));
+        projects.write("own-store" + MAIN, template("OwnStore", ""));
+        projects.write(
+                "own-store/src/main/resources/application.conf",
+                take(blocks(guide, "hocon"), "include").replaceAll("/etc/shop|/var/lib/shop/actd", "."));
+        projects.write("own-store/peer.secret", UUID.randomUUID().toString());
+        new TestCa(dir.resolve("own-store"), "ca.crt").issue("node", "node", "127.0.0.1");
+
         mavenOutput = projects.build();
     }
 
     /** Of two versions at the same depth, Maven takes that of the first dependency. */
-private static void createBesidePekkoModules(String actd, String bom) throws IOException {
-    // Only the client of Pekko gRPC and gRPC-Web use these.
-    var exclusions = """
+    private static void createBesidePekkoModules(String actd, String bom) throws IOException {
+        // Only the client of Pekko gRPC and gRPC-Web use these.
+        var exclusions = """
             <exclusions>
               <exclusion><groupId>*</groupId><artifactId>pekko-discovery_2.13</artifactId></exclusion>
               <exclusion><groupId>*</groupId><artifactId>pekko-http-cors_2.13</artifactId></exclusion>
             </exclusions></dependency>
             """;
-    var modules = dependency("org.apache.pekko", "pekko-serialization-jackson_2.13", "1.7.0")
-        + dependency("org.apache.pekko", "pekko-http_2.13", "1.3.0")
-        + dependency("org.apache.pekko", "pekko-http-jackson_2.13", "1.3.0")
-        + dependency("org.apache.pekko", "pekko-http-spray-json_2.13", "1.3.0")
-        + dependency("org.apache.pekko", "pekko-management_2.13", "1.1.1")
-        + dependency("org.apache.pekko", "pekko-grpc-runtime_2.13", "1.1.1").replace("</dependency>", exclusions);
-    for (var project : Map.of("actd-first", actd + modules, "actd-last", modules + actd).entrySet()) {
-        projects.create(project.getKey(), project.getValue());
-        projects.addToPom(project.getKey(), bom);
-        projects.write(project.getKey() + MAIN, template("Embedded", "Modules.use(flags(\"data-dir\", \"target/actd\"));"));
-        projects.write(project.getKey() + "/src/main/java/Modules.java", template("Modules", ""));
+        var modules = dependency("org.apache.pekko", "pekko-serialization-jackson_2.13", "1.7.0")
+                + dependency("org.apache.pekko", "pekko-http_2.13", "1.3.0")
+                + dependency("org.apache.pekko", "pekko-http-jackson_2.13", "1.3.0")
+                + dependency("org.apache.pekko", "pekko-http-spray-json_2.13", "1.3.0")
+                + dependency("org.apache.pekko", "pekko-management_2.13", "1.1.1")
+                + dependency("org.apache.pekko", "pekko-grpc-runtime_2.13", "1.1.1")
+                        .replace("</dependency>", exclusions);
+        for (var project : Map.of("actd-first", actd + modules, "actd-last", modules + actd)
+                .entrySet()) {
+            projects.create(project.getKey(), project.getValue());
+            projects.addToPom(project.getKey(), bom);
+            projects.write(
+                    project.getKey() + MAIN,
+                    template("Embedded", "Modules.use(flags(\"data-dir\", \"target/actd\"));"));
+            projects.write(project.getKey() + "/src/main/java/Modules.java", template("Modules", ""));
+        }
     }
-}
 
-@ParameterizedTest
-@ValueSource(strings = {"actd-first", "actd-last"})
-void besideTheUsualPekkoModules_allWorkInEitherOrder(String project) throws Exception {
-    var output = projects.runMain(project, "-Dport=" + Ports.free(), "-Dmanagement.port=" + Ports.free());
-    for (var line : List.of("jackson: {\"item\":\"tea\"}", "management: 200", "grpc: revision 2")) {
-        assertTrue(output.contains(line), output);
+    @ParameterizedTest
+    @ValueSource(strings = {"actd-first", "actd-last"})
+    void besideTheUsualPekkoModules_allWorkInEitherOrder(String project) throws Exception {
+        var output = projects.runMain(project, "-Dport=" + Ports.free(), "-Dmanagement.port=" + Ports.free());
+        for (var line : List.of("jackson: {\"item\":\"tea\"}", "management: 200", "grpc: revision 2")) {
+            assertTrue(output.contains(line), output);
+        }
     }
-}
 
-@AfterAll
+    @AfterAll
     static void deleteLinks() throws IOException {
         projects.deleteLinks();
     }
@@ -202,6 +220,17 @@ void besideTheUsualPekkoModules_allWorkInEitherOrder(String project) throws Exce
     void pekkoExamples_joinAClusterAndKeepState(ActdCluster cluster) throws Exception {
         var output = projects.runMain("pekko", "-Dendpoints=" + cluster.endpoints());
         assertTrue(output.contains("order/1 is open"), output);
+    }
+
+    @Test
+    void embeddedStoreOfTheGuide_needsOneDependency() throws Exception {
+        var ports = Ports.free(3);
+        var output = projects.runMain(
+                "own-store",
+                "-Dport=" + ports[0],
+                "-Dactd.embedded.client-port-offset=" + (ports[1] - ports[0]),
+                "-Dactd.embedded.peer-port-offset=" + (ports[2] - ports[0]));
+        assertTrue(output.contains("shop-0 serves [https://127.0.0.1:" + ports[1] + "]"), output);
     }
 
     /** The contents of the fenced code blocks in that language. */
