@@ -183,8 +183,9 @@ class AuctionServiceIT {
     }
 
     private void start(int... numbers) {
-        for (int node : numbers)
+        for (int node : numbers) {
             nodes.put(node, ProcessHandle.of(run("node", "" + node).pid()).orElseThrow());
+        }
         for (int node : numbers) {
             await("the readiness of node " + node, () -> send(node, "GET", "/ready")
                     .filter(response -> response.statusCode() == 200));

@@ -41,7 +41,9 @@ class ScenariosTest {
     }
 
     static List<String> others() {
-        return Scenarios.names().stream().filter(name -> !simulated().contains(name)).toList();
+        return Scenarios.names().stream()
+                .filter(name -> !simulated().contains(name))
+                .toList();
     }
 
     @ParameterizedTest
