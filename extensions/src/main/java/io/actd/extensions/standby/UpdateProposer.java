@@ -102,6 +102,8 @@ final class UpdateProposer {
     /** Compacts after the added records, and waits for that. During the seeding, this may advance the revision. */
     void compact(long revision) {
         endRevision();
+        // A compaction names no revision that it follows, so it would skip the records of a rejected proposal.
+        awaitApplied();
         commit(StandbyUpdate.newBuilder().setCompactRevision(revision));
         lastRevision = Math.max(lastRevision, revision);
         batch.setAfterRevision(lastRevision);
