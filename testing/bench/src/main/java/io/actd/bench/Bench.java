@@ -232,7 +232,7 @@ public final class Bench implements Callable<Integer> {
                 size -> new ServerUnderTest(other(), size, usesTls(), workDir).start(baseline.orElse(etcd), List.of());
         if (kubernetes || start || restart || fairness) KubernetesBenchmark.buildGenerator();
         boolean hasSection = baseline.isEmpty() && flags.isEmpty() && !tls && (members == 1 || members == 3);
-        var results = new ResultsFile(Path.of(""), hasSection && !noWrite);
+        var results = new ResultsFile(Path.of(""), hasSection && standby.isEmpty() && !noWrite);
         if (fairness) {
             compareFairness(startActd, startEtcd, results);
         } else if (managed) {
