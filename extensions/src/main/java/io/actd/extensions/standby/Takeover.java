@@ -182,10 +182,11 @@ final class Takeover {
         var reason = StandbyException.reason(failure);
         try {
             member.catchUp();
-            if (StandbyTable.acceptsWrites(member.state().getPhase())) return;
+            var state = member.state();
+            if (StandbyTable.acceptsWrites(state.getPhase())) return;
             // If another command has aborted, it may have looked for the fence before this one raised it.
-            if (member.state().getEpoch() == proposer.state.getEpoch()) abort();
-            else if (StandbyTable.follows(member.state().getPhase())) fence.liftBefore(proposer.state.getEpoch() + 1);
+            if (state.getEpoch() == proposer.state.getEpoch()) abort();
+            else if (StandbyTable.follows(state.getPhase())) fence.liftBefore(proposer.state.getEpoch() + 1);
         } catch (RuntimeException e) {
             throw new StandbyException(
                     reason + "; the source may be fenced, so repeat the command, or run \"actdctl standby abort\"");
@@ -206,7 +207,7 @@ final class Takeover {
     private void promoteWithoutSource(StandbyStatus status) {
         requireMayEnter(Phase.FINISHED);
         StandbyException.throwIf(
-                phase() != Phase.STOPPED && sourceHasQuorum(),
+                phase() != Phase.STOPPED && sourceServesClients(),
                 "the source works, so both sides would accept writes: take over without --force, or stop the source first");
         long bump = request.getBumpRevision() == 0 ? DEFAULT_BUMP : request.getBumpRevision();
         StandbyException.throwIf(
@@ -233,11 +234,16 @@ final class Takeover {
         if (!request.getDryRun()) notes.add("This cluster accepts writes.");
     }
 
-    private boolean sourceHasQuorum() {
+    /** A source that rejects the standby's credentials still serves other clients. */
+    private boolean sourceServesClients() {
         try {
             source.onAnyMember(() -> source.header(member));
             return true;
-        } catch (RpcException | RpcClient.AuthenticationException | StandbyException e) {
+        } catch (RpcClient.AuthenticationException e) {
+            return e.getCause() instanceof RpcException login && login.is(EtcdError.AUTH_FAILED);
+        } catch (RpcException e) {
+            return e.is(EtcdError.PERMISSION_DENIED) || e.is(EtcdError.USER_EMPTY);
+        } catch (StandbyException e) {
             return false;
         }
     }

@@ -119,6 +119,9 @@ class StandbyIT extends StandbyTestBase {
         }
         awaitSuccess(etcdctl(actd, "--user=bob:other get a"));
         fails("authentication failed", etcdctl(actd, "--user=ann:pw get a"));
+        Files.writeString(file, "wrong");
+        fails("the source works", actdctl(actd, "--user=root:pw standby promote --force"));
+        Files.writeString(file, "pw");
         succeeds(actdctl(actd, "--user=root:pw standby promote"));
         succeeds(etcdctl(actd, "--user=root:pw put a 3"));
     }
