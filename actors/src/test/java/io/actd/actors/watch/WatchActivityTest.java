@@ -56,12 +56,14 @@ class WatchActivityTest {
 
     @Test
     void unsyncedWatch_leavesTheLoop() {
-        var client = fixture.open();
-        client.created(WatchClient.watch("k", "l"));
-        client.stopReading();
-        fixture.puts(1000);
-        fixture.awaitCounts(1, 1, 1);
-        assertNull(activity.eventLoop());
+        try (var stalled = new WatchFixture(WatchFixture.SETTINGS, historyRead -> {})) {
+            var client = stalled.open();
+            stalled.puts(10);
+            client.created(WatchClient.watch("k", "l").setStartRevision(1));
+            stalled.puts(WatchFixture.SETTINGS.buffer().deliveries() + 500);
+            stalled.awaitCounts(1, 1, 1);
+            assertNull(stalled.activity.eventLoop());
+        }
     }
 
     @Test
