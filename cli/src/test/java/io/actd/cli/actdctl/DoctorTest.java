@@ -188,6 +188,7 @@ class DoctorTest {
         var table = Files.readString(Path.of("../docs/operations/troubleshooting.md"))
                 .split("\n## ", -1)[1];
         assertEquals(checks, find("(?m)(?<=^\\| |`, )`([a-z-]+)`", table));
+        checks.removeIf(check -> check.startsWith("standby-")); // these need a second cluster
         assertEquals(
                 checks,
                 find(
