@@ -19,12 +19,11 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses the writes of clients, hides an incomplete copy, and makes linearizable reads wait for the source. */
-record StandbyAdmission(Supplier<StandbyTasks> tasks) implements CallListener {
+record StandbyAdmission(CompletableFuture<StandbyTasks> tasks) implements CallListener {
     /** The methods that work before the standby has the source's users, when anybody may call them. */
     private static final Set<String> ALWAYS = Set.of("Authenticate", "AuthStatus", "MemberList", "StandbyChange");
 
@@ -46,7 +45,8 @@ record StandbyAdmission(Supplier<StandbyTasks> tasks) implements CallListener {
 
     @Override
     public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
-        var standby = tasks.get().member().visibleState();
+        if (!tasks.isDone()) return null; // only a simulated member serves clients without them
+        var standby = tasks.join().member().visibleState();
         if (StandbyTable.acceptsWrites(standby.getPhase())) return null;
         var name = method.descriptor().getName();
         if (call.policy().priority() == Priority.STATUS || ALWAYS.contains(name)) return null;
@@ -69,8 +69,9 @@ record StandbyAdmission(Supplier<StandbyTasks> tasks) implements CallListener {
     public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
         if (!method.descriptor().isServerStreaming()
                 || call.policy().consistency() != Consistency.LINEARIZABLE
+                || !tasks.isDone()
                 || StandbyTable.acceptsWrites(
-                        tasks.get().member().visibleState().getPhase())) {
+                        tasks.join().member().visibleState().getPhase())) {
             return null;
         }
         return new Observer() {
@@ -91,13 +92,13 @@ record StandbyAdmission(Supplier<StandbyTasks> tasks) implements CallListener {
 
     private @Nullable CompletionStage<?> awaitSource(Operation.Policy policy) {
         return policy.consistency() == Consistency.LINEARIZABLE
-                ? tasks.get().sourceRevision().awaitCurrent()
+                ? tasks.join().sourceRevision().awaitCurrent()
                 : null;
     }
 
     /** Refuses a write. During a takeover it first waits, because the fence sends the source's clients here. */
     private CompletionStage<Done> awaitTakeover(Call call, int pollsLeft) {
-        var standby = tasks.get().member().visibleState();
+        var standby = tasks.join().member().visibleState();
         if (StandbyTable.acceptsWrites(standby.getPhase())) return CompletableFuture.completedStage(Done.getInstance());
         if (standby.getPhase() != Phase.FENCING || pollsLeft == 0) {
             boolean isStranger = AuthState.of(call.state()).enabled() && call.userName() == null;
