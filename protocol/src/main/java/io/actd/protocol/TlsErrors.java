@@ -4,15 +4,27 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Explains failed TLS handshakes to the user of a client.
+ * Explains failed TLS handshakes to the user of a client, and in the log of a server.
  *
  * @param caOption how the user sets the trusted CAs, e.g. {@code --cacert}
  * @param identityOption how the user sets the client certificate and its key
  */
 public record TlsErrors(String caOption, String identityOption) {
+    /** The reason that a server logs if a connection is closed or reset before its handshake is complete. */
+    public static final String ABORTED = "connection closed during the TLS handshake";
+
+    /** Returns why a server's handshake has failed, for its log. */
+    public static String reason(Throwable failure) {
+        if (isClosedByPeer(failure)) return ABORTED;
+        var text = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        // The JDK wraps the unencrypted alert with which OpenSSL rejects a certificate in TLS 1.3.
+        return text.endsWith("Unexpected exception") && failure.getCause() != null ? reason(failure.getCause()) : text;
+    }
+
     /**
      * Returns the mistake behind a failed connection and its remedy; empty if the failure is not a known TLS mistake.
      */
@@ -36,7 +48,7 @@ public record TlsErrors(String caOption, String identityOption) {
         return Optional.ofNullable(explanation);
     }
 
-    /** Returns whether the failure says only that the server closed or reset the connection. */
+    /** Returns whether the failure says only that the other side closed or reset the connection. */
     public static boolean isClosedByPeer(Throwable cause) {
         var text = String.valueOf(cause.getMessage());
         return cause instanceof ClosedChannelException

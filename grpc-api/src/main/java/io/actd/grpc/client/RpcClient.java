@@ -115,7 +115,7 @@ public final class RpcClient implements AutoCloseable {
      *
      * @param headers alternating names and values
      * @throws RpcException if the call fails or times out, or if no endpoint is reachable
-     * @throws AuthenticationException if this is the first call, and the login fails
+     * @throws AuthenticationException if the login fails; the next call repeats it
      */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout, String... headers) {
         for (int left = settings.endpoints.size() - 1; ; left--) {
@@ -196,7 +196,10 @@ public final class RpcClient implements AutoCloseable {
         try {
             token = call(AuthGrpc.getAuthenticateMethod(), request.build()).getToken();
         } catch (RpcException e) {
-            if (!e.is(EtcdError.AUTH_NOT_ENABLED)) throw new AuthenticationException(e);
+            if (e.is(EtcdError.AUTH_NOT_ENABLED)) return;
+            close();
+            channel = null; // so that the next call logs in again, instead of going out without a token
+            throw new AuthenticationException(e);
         }
     }
 

@@ -124,7 +124,7 @@ public final class RpcStream<Q, R> implements AutoCloseable {
             if (response == null) throw new RpcException(RpcException.UNAVAILABLE, "the server closed the stream");
             return response;
         } catch (RpcException e) {
-            if (e.code() == RpcException.DEADLINE_EXCEEDED) return null;
+            if (status == null && e.code() == RpcException.DEADLINE_EXCEEDED) return null;
             throw e;
         }
     }

@@ -3,6 +3,7 @@ package io.actd.grpc.transport;
 import io.actd.actors.dispatch.EventLoop;
 import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.TlsErrors;
 import io.actd.requests.Caller;
 import io.actd.requests.ClientType;
 import io.actd.requests.Limit;
@@ -211,7 +212,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         // Netty's message for plaintext contains all received bytes, which may include a password.
         var reason = cause instanceof NotSslRecordException
                 ? "first record does not look like a TLS handshake"
-                : Objects.toString(cause.getMessage(), "EOF");
+                : TlsErrors.reason(cause);
         if (!port.handshakeWarnings.tryAcquire()) return;
         log.atWarn()
                 .addKeyValue("remote-addr", client)

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +105,15 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             boolean http2 = ApplicationProtocolNames.HTTP_2.equals(secure.applicationProtocol());
             if (http2) startHttp(context, true);
         }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) throws Exception {
+        // Before the first byte, there is no SslHandler that could report it.
+        if (secure == null && !connection.port.endpoint.plaintext()) {
+            connection.onHandshakeFailure(new ClosedChannelException());
+        }
+        super.channelInactive(context);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.actd.actors.peer.transport;
 
 import com.google.common.base.Throwables;
+import io.actd.protocol.TlsErrors;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -26,6 +27,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 
 /** The threads of the peer network. They are not shared with client connections. */
 final class PeerIo implements AutoCloseable {
@@ -80,7 +82,10 @@ final class PeerIo implements AutoCloseable {
                 switch (root) {
                     case TimeoutException e -> "timed out";
                     case ClosedChannelException e -> "connection closed";
-                    default -> Objects.requireNonNullElse(error.getMessage(), error.toString());
+                    default ->
+                        error instanceof SSLException
+                                ? TlsErrors.reason(error)
+                                : Objects.requireNonNullElse(error.getMessage(), error.toString());
                 };
         if (root.getMessage() != null && !text.contains(root.getMessage())) text += ": " + root.getMessage();
         return text.length() <= MAX_ERROR_CHARS ? text : text.substring(0, MAX_ERROR_CHARS) + "...";

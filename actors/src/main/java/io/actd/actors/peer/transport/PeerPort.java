@@ -3,6 +3,7 @@ package io.actd.actors.peer.transport;
 import io.actd.actors.peer.PeerUrl;
 import io.actd.actors.peer.RateLimitedLogger;
 import io.actd.actors.peer.transport.HandshakeRejectedException.Reason;
+import io.actd.protocol.TlsErrors;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
 import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.netty.bootstrap.ServerBootstrap;
@@ -106,14 +107,18 @@ final class PeerPort {
     }
 
     private void reject(Channel channel, Throwable error) {
-        // A reset, as from a TCP health check, is not logged.
+        // A reset is logged only during a TLS handshake, by the ProtocolDetector.
         if (channel.isOpen() && (error instanceof DecoderException || error instanceof SSLException)) {
-            var remote = channel.remoteAddress();
-            var subject = remote instanceof InetSocketAddress tcp ? tcp.getHostString() : "unix";
-            if (error instanceof HandshakeRejectedException rejected) subject += " " + rejected.reason;
-            log.warn(subject, "rejected connection on peer endpoint from " + remote + ": " + PeerIo.describe(error));
+            var kind = error instanceof HandshakeRejectedException rejected ? rejected.reason.name() : "";
+            logRejection(channel.remoteAddress(), kind, PeerIo.describe(error));
         }
         channel.close();
+    }
+
+    /** Each host and kind has its own rate limit, so that a TCP health check hides no other error. */
+    private void logRejection(SocketAddress remote, String kind, String reason) {
+        var host = remote instanceof InetSocketAddress tcp ? tcp.getHostString() : "unix";
+        log.warn(host + " " + kind, "rejected connection on peer endpoint from " + remote + ": " + reason);
     }
 
     /** Sets up TLS, and then replaces itself according to the first bytes. */
@@ -127,6 +132,9 @@ final class PeerPort {
          * connection.
          */
         private boolean secretInTls;
+
+        /** Whether the TLS handshake has succeeded, or has failed for another reason than a closed connection. */
+        private boolean tlsEnded;
 
         ProtocolDetector(boolean secure) {
             this.secure = secure;
@@ -146,7 +154,11 @@ final class PeerPort {
                             },
                             PeerIo.HANDSHAKE_TIMEOUT.toNanos(),
                             TimeUnit.NANOSECONDS);
-            channel.closeFuture().addListener(closed -> timeout.cancel(false));
+            var remote = channel.remoteAddress();
+            channel.closeFuture().addListener(closed -> {
+                timeout.cancel(false);
+                if (secure && !tlsEnded) logRejection(remote, "aborted", TlsErrors.ABORTED);
+            });
             if (secure || tls.secret().isRequired()) channel.pipeline().addFirst(new TlsSelector());
         }
 
@@ -191,6 +203,7 @@ final class PeerPort {
 
         private void awaitTls(Channel channel, SslHandler ssl) {
             ssl.handshakeFuture().addListener(done -> {
+                tlsEnded = done.isSuccess() || !TlsErrors.isClosedByPeer(done.cause());
                 if (!done.isSuccess()) {
                     reject(channel, done.cause());
                     return;
