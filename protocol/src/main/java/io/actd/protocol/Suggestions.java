@@ -3,7 +3,6 @@ package io.actd.protocol;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -14,14 +13,6 @@ public final class Suggestions {
     private static final int MAX_DISTANCE = 2;
 
     private Suggestions() {}
-
-    /** Returns a paragraph in etcdctl's format to append to the error; empty if no name is similar. */
-    public static String text(String typed, Collection<String> names) {
-        var similar = similar(typed, names);
-        return similar.isEmpty()
-                ? ""
-                : similar.stream().collect(Collectors.joining("\n\t", "\n\nDid you mean this?\n\t", "\n"));
-    }
 
     /**
      * Returns the names that begin with the typed word, or are closest to it and at most two edits away. Dashes do not

@@ -7,7 +7,6 @@ import io.actd.cli.backup.Spool;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.CommandRunner;
-import io.actd.protocol.ByteSizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,7 +97,7 @@ final class BackupCommands extends CommandGroup {
             if (!Backup.isUrl(location)) return new BackupDestination.Local(Path.of(location), policy);
             var interval = GoText.duration("upload-every", uploadEvery);
             if (interval.toSeconds() < 1) throw CommandException.badArguments("--upload-every must be at least 1s");
-            long maxBytes = ByteSizes.parse(spoolBytes).orElse(0);
+            long maxBytes = SizeParser.parse(spoolBytes).orElse(0);
             if (maxBytes == 0) throw CommandException.badArguments("--spool-bytes " + spoolBytes + ": use e.g. 1GiB");
             try {
                 var spool =

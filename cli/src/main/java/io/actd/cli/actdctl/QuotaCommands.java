@@ -108,7 +108,7 @@ final class QuotaCommands extends CommandGroup {
         }
 
         private static long size(String option, String text) {
-            return ByteSizes.parse(text)
+            return SizeParser.parse(text)
                     .orElseThrow(() -> badArguments(option + " must be a size such as 5000, 50MB or 1GiB"));
         }
     }

@@ -4,6 +4,7 @@ import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.CommandPayload;
@@ -102,10 +103,18 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
                 : null;
     }
 
+    /** Reads all revisions to measure them, and then starts a snapshot of etcd's buckets. */
     private static BoltSnapshot measure(Backend backend) {
-        try (var progress = new ProgressBar("measuring", backend.sizeBytes())) {
-            return BoltSnapshot.ofEtcdBuckets(backend, progress::add);
+        long records = 0;
+        long bytes = 0;
+        try (var progress = new ProgressBar("measuring", backend.sizeBytes());
+                var all = backend.scan(Bucket.KEY, new byte[0], null)) {
+            for (; all.next(); records++) {
+                bytes += all.key().length + all.value().length;
+                progress.add(all.value().length);
+            }
         }
+        return BoltSnapshot.of(new StoreSpace.FlushedView(backend.view(), records, bytes), NamedBucket.ETCD);
     }
 
     private static void write(Backend backend, Path file) throws IOException {

@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -92,12 +93,12 @@ public final class CommandRunner {
             if (!first.startsWith("-")) {
                 var alternative = ALTERNATIVES.get(name + " " + first);
                 return "unknown command \"" + first + "\" for \"" + name + "\""
-                        + (alternative == null ? Suggestions.text(first, subcommands) : "\n" + alternative);
+                        + (alternative == null ? suggestions(first, subcommands) : "\n" + alternative);
             }
             var flag = first.replaceFirst("=.*", "");
             var flags = failure.getCommandLine().getCommandSpec().optionsMap().keySet().stream()
                     .filter(known -> known.startsWith("--"));
-            return "unknown flag: " + flag + Suggestions.text(flag, flags.toList());
+            return "unknown flag: " + flag + suggestions(flag, flags.toList());
         }
         if (failure instanceof MissingParameterException missing
                 && !missing.getMissing().isEmpty()
@@ -146,5 +147,13 @@ public final class CommandRunner {
         var text = wrapped.getMessage();
         var reason = reason(cause);
         return text == null || text.equals(cause.toString()) || text.contains(reason) ? reason : text + ": " + reason;
+    }
+
+    /** Returns a paragraph in etcdctl's format to append to the error; empty if no name is similar. */
+    static String suggestions(String typed, Collection<String> names) {
+        var similar = Suggestions.similar(typed, names);
+        return similar.isEmpty()
+                ? ""
+                : similar.stream().collect(Collectors.joining("\n\t", "\n\nDid you mean this?\n\t", "\n"));
     }
 }

@@ -1,6 +1,5 @@
 package io.actd.cli.common;
 
-import io.actd.protocol.Suggestions;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -18,7 +17,7 @@ public final class HelpCommand extends LocalCommand {
             var next = line.getSubcommands().get(name);
             if (next == null) {
                 throw CommandException.error("unknown command \"" + name + "\""
-                        + Suggestions.text(name, line.getSubcommands().keySet()));
+                        + CommandRunner.suggestions(name, line.getSubcommands().keySet()));
             }
             line = next;
         }

@@ -1,10 +1,6 @@
 package io.actd.protocol.naming;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -12,7 +8,6 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * Reads and writes the value of an instance, such as {@code {"Op":0,"Addr":"10.0.0.7:80","Metadata":null}}. As in Go,
@@ -62,34 +57,5 @@ public final class InstanceValue {
         if (address == null) throw new IllegalArgumentException("the value has no Addr");
         Address.parse(address);
         return address;
-    }
-
-    /**
-     * Returns the metadata. Values other than strings appear as JSON text, and anything but an object under the empty
-     * name.
-     */
-    public static Map<String, String> metadata(String value) {
-        JsonElement metadata = JsonNull.INSTANCE;
-        if (parseJson(value) instanceof JsonObject fields) {
-            for (var name : fields.keySet()) {
-                if (name.equalsIgnoreCase("Metadata")) metadata = fields.get(name);
-            }
-        }
-        if (metadata.isJsonNull()) return Map.of();
-        if (!(parseJson(text(metadata)) instanceof JsonObject entries)) return Map.of("", text(metadata));
-        return entries.entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, entry -> text(entry.getValue())));
-    }
-
-    private static String text(JsonElement json) {
-        return json.isJsonPrimitive() ? json.getAsString() : json.toString();
-    }
-
-    private static JsonElement parseJson(String text) {
-        try {
-            return JsonParser.parseString(text);
-        } catch (JsonParseException e) {
-            return JsonNull.INSTANCE;
-        }
     }
 }

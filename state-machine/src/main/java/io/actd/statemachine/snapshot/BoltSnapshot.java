@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,26 +78,12 @@ public final class BoltSnapshot implements OpenReaders.Reader {
     /** Starts a snapshot of the records that are flushed so far. It includes actd's own buckets, which etcd ignores. */
     public static BoltSnapshot of(StateView state) {
         return of(
-                state.maintenance().flushedViewWithBounds(),
+                state.read(current -> current.store().space().flushedView()),
                 NamedBucket.all(state.options().extensions()));
     }
 
-    /**
-     * Starts a snapshot of etcd's buckets of a store that is not in use. It first reads the whole store to measure it.
-     */
-    public static BoltSnapshot ofEtcdBuckets(Backend backend, LongConsumer onBytesMeasured) {
-        long records = 0;
-        long bytes = 0;
-        try (var all = backend.scan(Bucket.KEY, FIRST, null)) {
-            for (; all.next(); records++) {
-                bytes += all.key().length + all.value().length;
-                onBytesMeasured.accept(all.value().length);
-            }
-        }
-        return of(new StoreSpace.FlushedView(backend.view(), records, bytes), NamedBucket.ETCD);
-    }
-
-    private static BoltSnapshot of(StoreSpace.FlushedView store, List<NamedBucket> buckets) {
+    /** Starts a snapshot of these buckets, and takes ownership of the view. */
+    public static BoltSnapshot of(StoreSpace.FlushedView store, List<NamedBucket> buckets) {
         try {
             return UncheckedIo.get(() -> new BoltSnapshot(store, buckets));
         } catch (Throwable e) {

@@ -1,11 +1,17 @@
 package io.actd.client.recipes;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
 import io.actd.client.KeyValue;
 import io.actd.protocol.naming.Address;
 import io.actd.protocol.naming.InstanceValue;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
 
 /**
  * A registered address of a service.
@@ -40,9 +46,34 @@ public record ServiceInstance(String address, Map<String, String> metadata) {
     static Optional<ServiceInstance> parse(KeyValue keyValue) {
         var value = keyValue.asString();
         try {
-            return Optional.of(new ServiceInstance(InstanceValue.address(value), InstanceValue.metadata(value)));
+            return Optional.of(new ServiceInstance(InstanceValue.address(value), parseMetadata(value)));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
+        }
+    }
+
+    private static Map<String, String> parseMetadata(String value) {
+        JsonElement metadata = JsonNull.INSTANCE;
+        if (parseJson(value) instanceof JsonObject fields) {
+            for (var name : fields.keySet()) {
+                if (name.equalsIgnoreCase("Metadata")) metadata = fields.get(name);
+            }
+        }
+        if (metadata.isJsonNull()) return Map.of();
+        if (!(parseJson(text(metadata)) instanceof JsonObject entries)) return Map.of("", text(metadata));
+        return entries.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, entry -> text(entry.getValue())));
+    }
+
+    private static String text(JsonElement json) {
+        return json.isJsonPrimitive() ? json.getAsString() : json.toString();
+    }
+
+    private static JsonElement parseJson(String text) {
+        try {
+            return JsonParser.parseString(text);
+        } catch (JsonParseException e) {
+            return JsonNull.INSTANCE;
         }
     }
 }
