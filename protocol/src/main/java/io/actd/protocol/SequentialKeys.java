@@ -1,5 +1,6 @@
 package io.actd.protocol;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
@@ -55,7 +56,6 @@ public final class SequentialKeys {
     }
 
     private static String digits(long number, int width) {
-        var text = Long.toString(number);
-        return "0".repeat(Math.max(0, width - text.length())) + text;
+        return Strings.padStart(Long.toString(number), width, '0');
     }
 }

@@ -55,11 +55,6 @@ public record StoreMaintenance(StateView view) {
         return view.readTables(state -> state.backend.flushedView());
     }
 
-    /** Like {@link #flushedView}, with upper bounds for its size. */
-    public StoreSpace.FlushedView flushedViewWithBounds() {
-        return view.readTables(state -> state.store.space().flushedView());
-    }
-
     /** Returns the physical size in bytes (spec MT-9). */
     public long dbSizeBytes() {
         return view.store().space().sizeBytes();

@@ -1,13 +1,11 @@
 package io.actd.grpc.gateway;
 
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.regex.Pattern;
 
 /** Parses integers in any JSON notation: {@code 10}, {@code 1e1}, {@code 10.0}. */
 final class JsonNumbers {
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
-    private static final BigInteger MAX_UNSIGNED = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
 
     /** Longer numbers fit no field, and are slow to parse. */
     private static final int MAX_CHARS = 400;
@@ -25,8 +23,7 @@ final class JsonNumbers {
         // Checked before the number is expanded, because 1e999999999 is a short text.
         if (exact.scale() > 0 || exact.precision() - (long) exact.scale() > 20) throw new NumberFormatException(text);
         var whole = exact.toBigIntegerExact();
-        boolean fits =
-                signed ? whole.bitLength() < Long.SIZE : whole.signum() >= 0 && whole.compareTo(MAX_UNSIGNED) <= 0;
+        boolean fits = signed ? whole.bitLength() < Long.SIZE : whole.signum() >= 0 && whole.bitLength() <= Long.SIZE;
         if (!fits) throw new NumberFormatException(text);
         return whole.longValue();
     }

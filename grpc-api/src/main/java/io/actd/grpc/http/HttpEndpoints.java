@@ -84,12 +84,6 @@ public final class HttpEndpoints {
         return path("openapi.json", () -> onlyGet(() -> complete(openApi)));
     }
 
-    /** Returns the endpoints of a port that serves only health, version and metrics. */
-    public static HttpEndpoints withoutGateway(
-            RequestProcessor processor, ApiConfig config, ApiMetrics metrics, BooleanSupplier serving) {
-        return new HttpEndpoints(processor, config, metrics, null, List.of(), serving);
-    }
-
     /** Returns the response of {@code /health} and the probes while the member is starting. */
     public static HttpResponse starting(String reason) {
         return HealthEndpoints.body(reason);

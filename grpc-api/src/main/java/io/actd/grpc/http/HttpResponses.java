@@ -5,6 +5,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.concat;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 
 import com.google.common.base.Splitter;
+import com.google.common.html.HtmlEscapers;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -88,10 +89,6 @@ public final class HttpResponses {
 
     /** Escapes HTML with the entities that Go uses. */
     private static String escaped(String text) {
-        return text.replace("&", "&amp;")
-                .replace("<", "&lt;")
-                .replace(">", "&gt;")
-                .replace("\"", "&#34;")
-                .replace("'", "&#39;");
+        return HtmlEscapers.htmlEscaper().escape(text).replace("&quot;", "&#34;"); // as Go writes it
     }
 }

@@ -79,8 +79,6 @@ public final class GrpcResponses {
      */
     public static String percentEncoded(String message) {
         // The round trip replaces unpaired surrogates, which the escaper rejects.
-        return PERCENT_ENCODER.escape(StandardCharsets.UTF_8
-                .decode(StandardCharsets.UTF_8.encode(message))
-                .toString());
+        return PERCENT_ENCODER.escape(new String(message.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8));
     }
 }

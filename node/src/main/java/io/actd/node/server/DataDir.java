@@ -45,35 +45,21 @@ final class DataDir {
     private DataDir() {}
 
     /**
-     * Reserves an existing directory for one member of this process, until the result is run. File locks cannot do
-     * that: a second member that merely opens and closes a file would release the process's lock on it (POSIX
-     * {@code fcntl}).
+     * Durably creates the directory with mode 0700 if it is missing, or warns about wider permissions and unknown
+     * files. Then reserves it for one member of this process, until the result is run. File locks cannot do that: a
+     * second member that merely opens and closes a file would release the process's lock on it (POSIX {@code fcntl}).
      */
     static Runnable claim(Path dataDir) throws StartupException {
         try {
-            var real = dataDir.toRealPath();
-            if (!CLAIMED.add(real)) {
-                throw new StartupException(
-                        "data directory \"" + dataDir + "\" is locked by another member in this process");
-            }
-            return () -> CLAIMED.remove(real);
-        } catch (IOException e) {
-            throw new StartupException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
-        }
-    }
-
-    /**
-     * Durably creates the directory with mode 0700 if it is missing. Warns about wider permissions and unknown files.
-     */
-    static void prepare(Path dataDir) throws StartupException {
-        try {
             if (Files.isDirectory(dataDir)) inspect(dataDir);
             else new SystemDisk().createDirectories(dataDir);
+            if (!Files.isWritable(dataDir)) throw new AccessDeniedException(dataDir.toString());
+            var real = dataDir.toRealPath();
+            if (CLAIMED.add(real)) return () -> CLAIMED.remove(real);
+            throw new StartupException(
+                    "data directory \"" + dataDir + "\" is locked by another member in this process");
         } catch (IOException e) {
             throw new StartupException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
-        }
-        if (!Files.isWritable(dataDir)) {
-            throw new StartupException("cannot access data directory \"" + dataDir + "\": permission denied");
         }
     }
 

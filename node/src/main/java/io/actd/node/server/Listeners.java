@@ -123,7 +123,8 @@ final class Listeners {
     RequestProcessor bindMember(MemberApi member) {
         var processor = ApiServer.processor(system, member, apiConfig, metrics.api());
         metrics.bind(config, member, processor);
-        endpoints = HttpEndpoints.withoutGateway(processor, apiConfig, metrics.api(), this::isServing);
+        endpoints =
+                new HttpEndpoints(processor, apiConfig, metrics.api(), /* gateway= */ null, List.of(), this::isServing);
         return processor;
     }
 

@@ -54,7 +54,6 @@ record StartPlan(NodeConfig config, StartMode mode, Security security) {
             NodeConfig given, StartMode wanted, Environment environment, Consumer<Runnable> onClose)
             throws StartupException, ConfigException, DiscoveryException, TlsException {
         checkPorts(given.urls());
-        DataDir.prepare(given.dataDir());
         onClose.accept(DataDir.claim(given.dataDir()));
         new EtcdDataDirConverter(given, environment).prepare();
         Optional<WalMetadata> wal = wanted instanceof StartMode.Rejoin

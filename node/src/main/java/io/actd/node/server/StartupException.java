@@ -1,5 +1,6 @@
 package io.actd.node.server;
 
+import com.google.common.base.Throwables;
 import io.actd.raft.LogRollbackException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
@@ -22,10 +23,7 @@ public final class StartupException extends Exception {
 
     /** Returns whether the member cannot start because its disk has lost data. */
     boolean isLogRollback() {
-        for (Throwable cause = this; cause != null; cause = cause.getCause()) {
-            if (cause instanceof LogRollbackException) return true;
-        }
-        return false;
+        return Throwables.getCausalChain(this).stream().anyMatch(LogRollbackException.class::isInstance);
     }
 
     /** Adds the remedy for a member whose disk has lost data, and that cannot get the data from a peer by itself. */

@@ -16,10 +16,6 @@ final class FileWindow {
     private long windowOffset;
     private int windowLength;
 
-    FileWindow(Segment segment) throws IOException {
-        this(segment, segment.file().size());
-    }
-
     /** Reads the file as if it ended at {@code size}. */
     FileWindow(Segment segment, long size) {
         this.segment = segment;

@@ -25,7 +25,6 @@ record SegmentName(long sequence, long firstIndex) {
 
     @Override
     public String toString() {
-        var hex = HexFormat.of();
-        return hex.toHexDigits(sequence) + "-" + hex.toHexDigits(firstIndex) + SUFFIX;
+        return "%016x-%016x".formatted(sequence, firstIndex) + SUFFIX;
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.persistence.wal;
 
+import com.google.common.base.Throwables;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Disk.DiskFile;
 import io.actd.persistence.environment.Failpoints;
@@ -110,8 +111,7 @@ final class SegmentPreallocator implements Closeable {
         } catch (ExecutionException e) {
             var cause = e.getCause();
             if (cause instanceof UncheckedIOException io) throw new IOException(io.getMessage(), io);
-            if (cause instanceof RuntimeException other) throw other;
-            if (cause instanceof Error other) throw other;
+            if (cause != null) Throwables.throwIfUnchecked(cause);
             throw new IllegalStateException(cause);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -49,7 +49,7 @@ final class SegmentReader {
      * @param firstSegment true for the oldest remaining segment, whose header seeds the checksum
      */
     SegmentReader(Segment segment, Crc32c crc, boolean firstSegment, boolean lastSegment) throws IOException {
-        this(segment.path(), new FileWindow(segment), crc, firstSegment, lastSegment);
+        this(segment.path(), new FileWindow(segment, segment.file().size()), crc, firstSegment, lastSegment);
     }
 
     /**

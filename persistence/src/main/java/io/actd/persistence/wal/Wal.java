@@ -2,6 +2,7 @@ package io.actd.persistence.wal;
 
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.raft.HardState;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.raft.invariant.Invariant;
@@ -93,11 +94,8 @@ public final class Wal implements AutoCloseable {
      * @throws WalWriteException if the directory cannot be listed
      */
     public static boolean exists(Disk disk, Path directory) {
-        try {
-            return disk.list(directory).stream().anyMatch(name -> name.endsWith(SegmentName.SUFFIX));
-        } catch (IOException e) {
-            throw new WalWriteException("list", directory, e);
-        }
+        return attempt("list", directory, () -> disk.list(directory).stream()
+                .anyMatch(name -> name.endsWith(SegmentName.SUFFIX)));
     }
 
     /** Creates an empty WAL; see {@link #create(Environment, Path, WalMetadata, WalOptions, WalBatch)}. */
@@ -116,13 +114,11 @@ public final class Wal implements AutoCloseable {
     public static Wal create(
             Environment environment, Path directory, WalMetadata metadata, WalOptions options, WalBatch initial) {
         if (exists(environment.disk(), directory)) throw new IllegalStateException("there is a log in " + directory);
-        try {
+        return attempt("create", directory, () -> {
             var absolute = directory.toAbsolutePath();
             createFiles(environment, absolute, metadata, options, initial);
             return openForAppend(environment, absolute, options);
-        } catch (IOException e) {
-            throw new WalWriteException("create", directory, e);
-        }
+        });
     }
 
     /**
@@ -134,11 +130,7 @@ public final class Wal implements AutoCloseable {
      * @throws WalWriteException if it cannot be read, or is open elsewhere
      */
     public static Wal open(Environment environment, Path directory, WalOptions options) {
-        try {
-            return openForAppend(environment, directory.toAbsolutePath(), options);
-        } catch (IOException e) {
-            throw new WalWriteException("open", directory, e);
-        }
+        return attempt("open", directory, () -> openForAppend(environment, directory.toAbsolutePath(), options));
     }
 
     /**
@@ -148,11 +140,7 @@ public final class Wal implements AutoCloseable {
      * @throws CorruptWalException as in {@link #open}
      */
     public static WalRecovery read(Disk disk, Path directory) {
-        try {
-            return new WalOpener(disk, directory.toAbsolutePath()).read();
-        } catch (IOException e) {
-            throw new WalWriteException("read", directory, e);
-        }
+        return attempt("read", directory, () -> new WalOpener(disk, directory.toAbsolutePath()).read());
     }
 
     /**
@@ -161,11 +149,7 @@ public final class Wal implements AutoCloseable {
      * @throws CorruptWalException if these records are invalid
      */
     public static WalMetadata readMetadata(Disk disk, Path directory) {
-        try {
-            return new WalOpener(disk, directory.toAbsolutePath()).readMetadata();
-        } catch (IOException e) {
-            throw new WalWriteException("read", directory, e);
-        }
+        return attempt("read", directory, () -> new WalOpener(disk, directory.toAbsolutePath()).readMetadata());
     }
 
     /**
@@ -214,11 +198,7 @@ public final class Wal implements AutoCloseable {
      */
     public boolean deleteOldestSegment() {
         synchronized (this) {
-            try {
-                if (!usable || !segments.purgeOldest()) return false;
-            } catch (IOException e) {
-                throw new WalWriteException("close a segment in", directory, e);
-            }
+            if (!usable || !attempt("close a segment in", directory, segments::purgeOldest)) return false;
             extent = new Extent(segments.all(), extent.endBytes());
         }
         segments.deletePurged();
@@ -360,6 +340,14 @@ public final class Wal implements AutoCloseable {
         } catch (Throwable failure) {
             WalOpener.closeAll(opened.segments());
             throw failure;
+        }
+    }
+
+    private static <T> T attempt(String action, Path directory, UncheckedIo.Call<T> call) {
+        try {
+            return call.call();
+        } catch (IOException e) {
+            throw new WalWriteException(action, directory, e);
         }
     }
 }

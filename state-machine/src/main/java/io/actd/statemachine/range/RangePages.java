@@ -166,7 +166,7 @@ public final class RangePages implements AutoCloseable {
         var deferred =
                 DeferredResponse.ofRange(store, rest.clone().setLimit(limit).build(), headers);
         var scan = scan(store, deferred);
-        var keyValues = scan.encodeAll(RangeResponse.KVS_FIELD_NUMBER);
+        var keyValues = scan.encode(RangeResponse.KVS_FIELD_NUMBER, Long.MAX_VALUE);
         // Only the first page counts the keys, because that takes longer with each key that is created or deleted
         // meanwhile.
         var whole = first != null

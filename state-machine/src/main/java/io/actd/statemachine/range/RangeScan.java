@@ -75,11 +75,6 @@ public final class RangeScan {
         return sendsRecords ? txn.fetch(IndexedKey.records(keys)) : Lists.transform(keys, IndexedKey::keyValue);
     }
 
-    /** Like {@link #readAll}, but returns the repeated protobuf field with this number. */
-    Encoding encodeAll(int field) {
-        return encode(field, Long.MAX_VALUE);
-    }
-
     /** Returns the keys beyond the limit of an ascending, unfiltered range that has been read. */
     KeyRange remaining() {
         return pages.remaining();
@@ -138,7 +133,8 @@ public final class RangeScan {
         return page;
     }
 
-    private Encoding encode(int field, long maxBytes) {
+    /** Encodes the next key-values, of about {@code maxBytes}, as that repeated field. */
+    Encoding encode(int field, long maxBytes) {
         if (isAsStored(request)) return pages.nextEncoded(field, limit(request), maxBytes);
         var page = next(maxBytes);
         if (sendsRecords) return txn.encode(field, IndexedKey.records(page));

@@ -71,7 +71,8 @@ public final class SnapshotRestorer implements AutoCloseable {
         EnumSet.complementOf(EnumSet.of(Bucket.KEY, Bucket.META)).forEach(this::clear);
         this.resumeAfter = newestRevision(backend);
         this.disk = environment.disk();
-        inCheckpointDirectory(disk::delete);
+        var checkpoint = backend.checkpointTarget();
+        if (checkpoint != null) UncheckedIo.run(() -> disk.delete(checkpoint.directory()));
         if (resumeAfter != null) kept = backend.scan(Bucket.KEY, FIRST, null);
     }
 
@@ -113,7 +114,8 @@ public final class SnapshotRestorer implements AutoCloseable {
         } else if (type == SnapshotEncoder.DIGEST) {
             compare(key, RecordCodec.copyOf(value));
         } else if (type == SnapshotEncoder.CHECKPOINT) {
-            inCheckpointDirectory(directory -> appendToCheckpoint(directory, value));
+            var checkpoint = backend.checkpointTarget();
+            if (checkpoint != null) UncheckedIo.run(() -> appendToCheckpoint(checkpoint.directory(), value));
         } else {
             throw new CorruptSnapshotException("unknown bucket " + type);
         }
@@ -144,15 +146,6 @@ public final class SnapshotRestorer implements AutoCloseable {
             file.write(new ByteBuffer[] {part}, file.size());
             file.sync();
         }
-    }
-
-    private interface DirectoryAction {
-        void run(Path directory) throws IOException;
-    }
-
-    private void inCheckpointDirectory(DirectoryAction action) {
-        var target = backend.checkpointTarget();
-        if (target != null) UncheckedIo.run(() -> action.run(target.directory()));
     }
 
     private void compare(byte[] key, byte[] digest) {

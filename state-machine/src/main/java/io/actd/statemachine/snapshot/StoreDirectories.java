@@ -4,6 +4,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.raft.LogRollbackException;
 import io.actd.raft.SnapshotMetadata;
@@ -11,7 +12,6 @@ import io.actd.statemachine.ConsistentIndex;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -117,7 +117,7 @@ public final class StoreDirectories {
             return store;
         } catch (IOException e) {
             if (store != null) store.backend().close();
-            throw failed("create a store in", parent, e);
+            throw new UncheckedIOException("cannot create a store in " + parent, e);
         }
     }
 
@@ -170,15 +170,10 @@ public final class StoreDirectories {
     }
 
     private List<String> names() {
-        try {
-            var names = new ArrayList<>(environment.disk().list(parent).stream()
-                    .filter(name -> NAME.matcher(name).matches())
-                    .toList());
-            if (names.isEmpty()) names.add(INITIAL_NAME);
-            return names;
-        } catch (IOException e) {
-            throw failed("list", parent, e);
-        }
+        var all = UncheckedIo.get(
+                "cannot list " + parent, () -> environment.disk().list(parent));
+        var names = all.stream().filter(NAME.asMatchPredicate()).toList();
+        return names.isEmpty() ? List.of(INITIAL_NAME) : names;
     }
 
     /**
@@ -188,11 +183,7 @@ public final class StoreDirectories {
      */
     public OpenStore open(String name) {
         var directory = parent.resolve(name);
-        try {
-            environment.disk().createDirectories(directory);
-        } catch (IOException e) {
-            throw failed("create", directory, e);
-        }
+        UncheckedIo.run("cannot create " + directory, () -> environment.disk().createDirectories(directory));
         return new OpenStore(name, backendFactory.open(directory, environment));
     }
 
@@ -248,17 +239,11 @@ public final class StoreDirectories {
      */
     public void delete(String name) {
         var directory = parent.resolve(name);
-        try {
+        UncheckedIo.run("cannot delete " + directory, () -> {
             environment.failpoints().hit("store-before-delete");
             backendFactory.delete(directory, environment);
             environment.failpoints().hit("store-after-delete-before-dirsync");
             environment.disk().syncDirectory(parent);
-        } catch (IOException e) {
-            throw failed("delete", directory, e);
-        }
-    }
-
-    private static UncheckedIOException failed(String what, Path path, IOException e) {
-        return new UncheckedIOException("cannot " + what + " " + path, e);
+        });
     }
 }

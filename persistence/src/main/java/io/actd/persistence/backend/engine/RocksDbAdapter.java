@@ -102,7 +102,8 @@ record RocksDbAdapter(RocksDB db, org.rocksdb.Options options, LRUCache cache) i
 
     @Override
     public DBIterator iterator(ReadOptions requested) {
-        return new IteratorAdapter(readOptions(requested));
+        var read = readOptions(requested);
+        return new IteratorAdapter(read, db.newIterator(read));
     }
 
     @Override
@@ -155,12 +156,8 @@ record RocksDbAdapter(RocksDB db, org.rocksdb.Options options, LRUCache cache) i
     }
 
     @Override
-    public @Nullable String getProperty(String name) {
-        try {
-            return db.getProperty(name);
-        } catch (RocksDBException e) {
-            throw wrapFailure(e);
-        }
+    public String getProperty(String name) {
+        throw new UnsupportedOperationException("properties are not supported");
     }
 
     @Override
@@ -216,15 +213,7 @@ record RocksDbAdapter(RocksDB db, org.rocksdb.Options options, LRUCache cache) i
     }
 
     /** Positioned before the record that {@link #next} returns. */
-    private final class IteratorAdapter implements DBIterator {
-        private final org.rocksdb.ReadOptions read;
-        private final RocksIterator iterator;
-
-        private IteratorAdapter(org.rocksdb.ReadOptions read) {
-            this.read = read;
-            this.iterator = db.newIterator(read);
-        }
-
+    private record IteratorAdapter(org.rocksdb.ReadOptions read, RocksIterator iterator) implements DBIterator {
         @Override
         public boolean hasNext() {
             if (iterator.isValid()) return true;
