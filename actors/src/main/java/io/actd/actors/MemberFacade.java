@@ -43,12 +43,14 @@ import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateView;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
 import org.apache.pekko.Done;
@@ -96,7 +98,10 @@ final class MemberFacade implements MemberApi {
     private final AtomicReference<ServiceStatus> serviceStatus;
 
     private final List<Runnable> fitnessListeners = new CopyOnWriteArrayList<>();
-    private final AtomicInteger waitingReads = new AtomicInteger();
+    /** The reads that have neither run nor failed, in whichever queue or mailbox they wait. */
+    private final Map<Long, ReadTask> waitingReads = new ConcurrentHashMap<>();
+
+    private final AtomicLong lastReadId = new AtomicLong();
     private volatile RaftStatus status = RaftStatus.STARTING;
 
     private volatile @Nullable MemberFiles files;
@@ -191,10 +196,13 @@ final class MemberFacade implements MemberApi {
         fitnessListeners.add(listener);
     }
 
-    /** Fails the pending proposals, and all later proposals and reads, with {@link EtcdError#STOPPED}. */
+    /** Fails the pending proposals and reads, and all later ones, with {@link EtcdError#STOPPED}. */
     void close() {
         closed = true;
         pending.rejectAll(EtcdError.STOPPED);
+        waitingReads.forEach((id, task) -> {
+            if (waitingReads.remove(id) != null) task.reject(EtcdError.STOPPED);
+        });
     }
 
     private MemberActors actors() {
@@ -322,58 +330,38 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public void linearizableRead(ReadTask task) {
-        if (closed) {
-            task.reject(EtcdError.STOPPED);
-        } else if (waitingReads.incrementAndGet() > MAX_WAITING_READS) {
-            waitingReads.decrementAndGet();
+        if (waitingReads.size() >= MAX_WAITING_READS) {
             task.reject(EtcdError.TOO_MANY_REQUESTS);
-        } else {
-            actors().raftNode.tell(new RaftNode.Read(new AdmittedRead(task), clock.nanoTime()));
+            return;
         }
+        long id = lastReadId.incrementAndGet();
+        var read = new AdmittedRead(waitingReads, id, task.leaseIds(), task.origin(), task.eventLoop());
+        waitingReads.put(id, task); // before the check, so that a concurrent close cannot miss it
+        if (closed) read.reject(EtcdError.STOPPED);
+        else actors().raftNode.tell(new RaftNode.Read(read, clock.nanoTime()));
     }
 
-    /** A read that counts against the bound until it may run. */
-    private final class AdmittedRead implements ReadTask {
-        private @Nullable ReadTask task;
-
-        private AdmittedRead(ReadTask task) {
-            this.task = task;
-        }
-
+    /**
+     * Completes a waiting read, unless {@link #close} has. It has only the ID of the task, because a batch refers to
+     * this object until its last read has run, and must not keep the responses in memory.
+     */
+    private record AdmittedRead(
+            Map<Long, ReadTask> waiting,
+            long id,
+            @Nullable List<Long> leaseIds,
+            Origin origin,
+            @Nullable EventLoop eventLoop)
+            implements ReadTask {
         @Override
         public void run() {
-            take().run();
+            var task = waiting.remove(id);
+            if (task != null) task.run();
         }
 
         @Override
         public void reject(EtcdError error) {
-            take().reject(error);
-        }
-
-        /**
-         * Returns the task, forgets it, and stops counting it. The batch refers to this object until its last read has
-         * run, and must not keep the responses in memory.
-         */
-        private ReadTask take() {
-            var taken = Objects.requireNonNull(task);
-            task = null;
-            waitingReads.decrementAndGet();
-            return taken;
-        }
-
-        @Override
-        public @Nullable List<Long> leaseIds() {
-            return Objects.requireNonNull(task).leaseIds();
-        }
-
-        @Override
-        public Origin origin() {
-            return Objects.requireNonNull(task).origin();
-        }
-
-        @Override
-        public @Nullable EventLoop eventLoop() {
-            return Objects.requireNonNull(task).eventLoop();
+            var task = waiting.remove(id);
+            if (task != null) task.reject(error);
         }
     }
 

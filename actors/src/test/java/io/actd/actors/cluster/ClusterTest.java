@@ -293,4 +293,17 @@ class ClusterTest {
             ok(cluster.follower().put("k", "again"));
         }
     }
+
+    @Test
+    void memberStops_itsWaitingReadFails() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            cluster.isolate(follower);
+            var read = follower.get("k");
+
+            follower.stop();
+
+            assertEquals(Outcome.failure(EtcdError.STOPPED), TestMember.awaitResult(read));
+        }
+    }
 }
