@@ -28,7 +28,6 @@ import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.actors.peer.Reachability;
 import io.actd.actors.raft.RaftNode;
 import io.actd.actors.raft.RaftNodeDependencies;
 import io.actd.actors.snapshot.SnapshotDependencies;
@@ -40,6 +39,7 @@ import io.actd.actors.wal.WalReader;
 import io.actd.actors.watch.WatchActivity;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
+import io.actd.actors.watch.WatchSource;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.Environment;
 import io.actd.protocol.Feature;
@@ -47,9 +47,7 @@ import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.RaftConfig;
 import io.actd.statemachine.cluster.ConfChanges;
-import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -93,7 +91,7 @@ final class MemberActors {
     final PeerListUpdater peerList;
     final PeerQueries queries;
     final StatusExchange statuses;
-    final Consumer<Reachability> onReachability;
+    final Runnable onReachabilityChanged;
     final ActorRef<RaftNode.Command> raftNode;
     final ActorRef<DelayMonitor.Command> delayMonitor;
     final ActorRef<WatchHub.Command> watchHub;
@@ -138,13 +136,12 @@ final class MemberActors {
         facade.listener().onEvent(new MemberEvent.Opened(facade, config.self().getName()));
         var routes = new PeerMessageRouter(facade);
         this.peers = dependencies.network().open(context, identity, routes);
-        this.peerList = new PeerListUpdater(
-                config, files.machine().view(), peers, facade.connections(), () -> guardian.tell(new Member.Removed()));
+        this.peerList = new PeerListUpdater(facade, config, peers, () -> guardian.tell(new Member.Removed()));
         var watches = WatchSettings.of(config.watchProgressInterval(), config.maxRequestBytes(), environment.memory());
         EventLoopSetup.of(context.getSystem().classicSystem().settings())
                 .assign(WatchActivity.DISPATCHER, watchActivity::eventLoop);
         this.watchHub = spawnRestarting(
-                WatchHub.create(facade, watches, watchActivity, metrics),
+                WatchHub.create(WatchSource.of(facade), watches, watchActivity, metrics),
                 "watch-hub",
                 DispatcherSelector.fromConfig(WatchActivity.DISPATCHER));
         var lessorSettings =
@@ -185,7 +182,8 @@ final class MemberActors {
                 facade, peers, environment, config.electionTimeout(), checkStore, this::onMeasured);
         this.repairer = spawnRestarting(StoreRepairer.create(repairs), "store-repairer", StoreRepairer.DISPATCHER);
         this.delayMonitor = spawnDelayMonitor();
-        this.onReachability = startMembershipController();
+        this.onReachabilityChanged =
+                dependencies.extensions().controller().start(facade, config, this::spawnRestarting);
         routes.attach(this);
         var storage = new SpaceMonitor.Storage(environment.disk(), files.wal(), flusher, snapshots.room());
         var spaceMonitor = SpaceMonitor.create(facade, config, storage, this::onMeasured);
@@ -207,25 +205,6 @@ final class MemberActors {
         guardian.tell(new Member.Measured(measurement));
     }
 
-    /** Sends this member's report to its peers at once. */
-    void announce() {
-        delayMonitor.tell(new DelayMonitor.Announce());
-    }
-
-    /** Tells Raft whom to prefer when it hands over by itself. */
-    void rankSuccessors(List<Long> voters) {
-        raftNode.tell(new RaftNode.SuccessorsRanked(voters));
-    }
-
-    /** Returns the receiver of Pekko Cluster's view. */
-    private Consumer<Reachability> startMembershipController() {
-        var onChanged = dependencies.extensions().controller().start(facade, config, this::spawnRestarting);
-        return reachability -> {
-            facade.publish(reachability);
-            onChanged.run();
-        };
-    }
-
     private void onPublished() {
         facade.listener().onEvent(new MemberEvent.CaughtUp());
         guardian.tell(new Member.Published());
@@ -238,7 +217,7 @@ final class MemberActors {
     private void onStoreChanged(@Nullable Problem fault) {
         facade.publishStoreFault(fault);
         guardian.tell(new Member.StoreChanged());
-        if (repairer != null) repairer.tell(StoreRepairer.Check.INSTANCE);
+        if (repairer != null) repairer.tell(new StoreRepairer.Check());
     }
 
     private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name) {

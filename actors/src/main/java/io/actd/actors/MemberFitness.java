@@ -7,12 +7,14 @@ import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.Problem;
 import io.actd.actors.api.ServiceStatus.Phase;
 import io.actd.actors.corruption.StoreRepairer;
+import io.actd.actors.health.DelayMonitor;
 import io.actd.actors.health.FitnessPolicy;
 import io.actd.actors.health.FitnessPolicy.Role;
 import io.actd.actors.health.Measurement;
 import io.actd.actors.health.Verdict;
 import io.actd.actors.maintenance.NoSpaceAlarm;
 import io.actd.actors.member.MemberConfig;
+import io.actd.actors.raft.RaftNode;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.Feature;
@@ -92,7 +94,7 @@ final class MemberFitness {
 
         if (!verdict.fitness().equals(before.fitness())) changeFitness(before.fitness(), verdict.fitness());
         if (own.role() == Role.LEADER && measurement instanceof Measurement.Progress) {
-            actors.rankSuccessors(voters.successors());
+            actors.raftNode.tell(new RaftNode.SuccessorsRanked(voters.successors()));
         }
         if (verdict.handover() != null && !verdict.fitness().has(Problem.STOPPING)) handOver(verdict.handover());
         if (verdict.repair() != before.repair() && damage != null) repair(damage);
@@ -134,7 +136,7 @@ final class MemberFitness {
         publish.accept(now);
         member.notifyFitnessListeners();
         if (now.problems().equals(before.problems())) return;
-        actors.announce();
+        actors.delayMonitor.tell(new DelayMonitor.Announce());
         var slowness = now.find(Problem::isSlowness);
         if ((slowness == null) != (before.find(Problem::isSlowness) == null)) {
             member.listener().onEvent(new MemberEvent.DegradationChanged(slowness));

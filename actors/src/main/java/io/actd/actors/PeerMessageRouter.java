@@ -133,7 +133,9 @@ final class PeerMessageRouter implements PeerListener {
     @Override
     public void onReachability(Reachability reachability) {
         var to = actors;
-        if (to != null) to.onReachability.accept(reachability);
+        if (to == null) return;
+        member.publish(reachability);
+        to.onReachabilityChanged.run();
     }
 
     @Override

@@ -45,6 +45,7 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.kv.Range;
+import io.actd.statemachine.snapshot.SnapshotEncoder;
 import io.actd.statemachine.testkit.Operations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -273,7 +274,8 @@ class MemberTest {
         disk = small;
         diskReserveBytes = 1 << 20;
         var engine = new MemoryBackend();
-        var running = start(new StorageSettings((directory, environment) -> engine, 64 << 10));
+        var running =
+                start(new StorageSettings((directory, environment) -> engine, 64 << 10, SnapshotEncoder.CHUNK_BYTES));
         var api = running.api();
         ok(put(api, "foo", "bar"));
         ok(put(api, "baz", "bar"));
@@ -304,7 +306,8 @@ class MemberTest {
                     opened.add(BackendFactory.NATIVE.open(directory, environment));
                     return opened.getLast();
                 },
-                64 << 10);
+                64 << 10,
+                SnapshotEncoder.CHUNK_BYTES);
         var running = start(storage);
         ok(put(running.api(), "foo", "bar"));
         small.limitTo(0);

@@ -12,7 +12,9 @@ import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.Voters;
 import io.actd.actors.peer.PeerQueries;
+import io.actd.actors.peer.Reachability;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.identity.DiskIdentity;
@@ -233,5 +235,20 @@ final class FaultInjectingMember implements MemberApi {
     @Override
     public PeerQueries queries() {
         return member.queries();
+    }
+
+    @Override
+    public CompletionStage<Set<Long>> findMembersWithEntry(long index) {
+        return member.findMembersWithEntry(index);
+    }
+
+    @Override
+    public Voters voters() {
+        return member.voters();
+    }
+
+    @Override
+    public Reachability reachability() {
+        return member.reachability();
     }
 }

@@ -49,9 +49,7 @@ abstract sealed class Role permits Follower, Candidate, Leader {
     abstract Role receive(Message message);
 
     /** Returns the next role after entries, a term or a vote have become durable. */
-    Role onPersisted() {
-        return this;
-    }
+    abstract Role onPersisted();
 
     /** Returns the next role after a conf change or a snapshot is applied. */
     abstract Role onMembershipChanged();

@@ -177,11 +177,6 @@ public final class Call implements Requester {
         fail(new RpcException(error));
     }
 
-    /** Ends a streaming call that has sent its last response. */
-    void endStream() {
-        end(GrpcStatus.OK, null);
-    }
-
     /** Ends the call and notifies its observers; every call ends here. Returns false if it had ended before. */
     boolean end(GrpcStatus status, @Nullable ResponseBody unaryResponse) {
         if (!ended.complete(status)) return false;

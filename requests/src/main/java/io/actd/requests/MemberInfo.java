@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record MemberInfo(
         long revision,
-        long compactedRevision,
+
         int storeId,
         long leaderTerm,
         boolean hasLeader,
@@ -31,7 +31,6 @@ public record MemberInfo(
         var status = member.status();
         return new MemberInfo(
                 state.store().revision(),
-                state.store().compactedRevision(),
                 System.identityHashCode(state.store()),
                 status.isLeader() ? status.term() : 0,
                 status.hasLeader(),

@@ -37,7 +37,7 @@ final class StreamLifecycle extends FlowStage<ResponseBody, ResponseBody> {
 
         @Override
         public void onUpstreamFinish() {
-            call.endStream();
+            call.end(GrpcStatus.OK, null);
             completeStage();
         }
 

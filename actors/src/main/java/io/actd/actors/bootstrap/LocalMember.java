@@ -30,7 +30,8 @@ public record LocalMember(
                 && response.getIncarnation().getId() == cluster.incarnation().id();
     }
 
-    static LocalMember of(MemberApi member, boolean caughtUp) {
+    static LocalMember of(MemberApi member) {
+        boolean caughtUp = member.serviceStatus().caughtUp();
         var state = member.state();
         var cluster = ClusterInfoService.cluster(member);
         var voters = state.membership().voters();

@@ -59,9 +59,7 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
 
     private record Discovered(List<String> addresses) implements Command {}
 
-    private enum Timer implements Command {
-        TICK
-    }
+    private record Tick() implements Command {}
 
     /** Reports to the member. */
     public sealed interface Report {}
@@ -186,7 +184,7 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
             }
             case Step(var event) -> step(event);
             case Request(var request, var replyTo) -> replyTo.tell(respond(request));
-            case Timer.TICK -> onTimer();
+            case Tick() -> onTimer();
         }
         return this;
     }
@@ -214,17 +212,12 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
             host.discover().thenAccept(addresses -> self.tell(new Discovered(addresses)));
         }
         step(new StartProtocol.Tick());
-        getContext().scheduleOnce(protocol.tickInterval(), self, Timer.TICK);
+        getContext().scheduleOnce(protocol.tickInterval(), self, new Tick());
     }
 
     private Observation observe() {
         var clock = environment.clock();
-        return new Observation(
-                clock.nanoTime(),
-                clock.epochMillis(),
-                member == null
-                        ? null
-                        : LocalMember.of(member, member.serviceStatus().caughtUp()));
+        return new Observation(clock.nanoTime(), clock.epochMillis(), member == null ? null : LocalMember.of(member));
     }
 
     private void step(Event event) {

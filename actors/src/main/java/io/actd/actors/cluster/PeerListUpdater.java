@@ -1,6 +1,7 @@
 package io.actd.actors.cluster;
 
 import io.actd.actors.api.PeerConnections;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerTransport;
@@ -24,17 +25,12 @@ public final class PeerListUpdater implements Runnable {
     private volatile List<String> ownPeerUrls;
 
     /** Creates an updater that runs {@code onRemoved} when it finds this member removed. */
-    public PeerListUpdater(
-            MemberConfig config,
-            StateView state,
-            PeerTransport peers,
-            PeerConnections connections,
-            Runnable onRemoved) {
+    public PeerListUpdater(MemberApi member, MemberConfig config, PeerTransport peers, Runnable onRemoved) {
         this.self = config.self().getID();
-        this.state = state;
+        this.state = member.state();
         this.initialMembers = config.initialMembers();
         this.peers = peers;
-        this.connections = connections;
+        this.connections = member.connections();
         this.onRemoved = onRemoved;
         this.ownPeerUrls = config.self().getPeerURLsList();
     }

@@ -57,9 +57,7 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
     public sealed interface Command {}
 
     /** The store may have new damage, or may have been replaced. */
-    public enum Check implements Command {
-        INSTANCE
-    }
+    public record Check() implements Command {}
 
     /** A peer asks for records. */
     public record Requested(PeerMessage.Protobuf request) implements Command {}
@@ -67,9 +65,7 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
     /** A peer has responded to this member's request for records. */
     record Received(long peer, PeerProto.RecordResponse response) implements Command {}
 
-    private enum ReportDamage implements Command {
-        INSTANCE
-    }
+    private record ReportDamage() implements Command {}
 
     /**
      * What the repairer uses of its member.
@@ -118,8 +114,8 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
                 StoreFlusher.DISPATCHER);
         context.watch(scrubber);
         var self = context.getSelf();
-        damage.setListener(() -> self.tell(Check.INSTANCE));
-        self.tell(Check.INSTANCE);
+        damage.setListener(() -> self.tell(new Check()));
+        self.tell(new Check());
     }
 
     @Override
@@ -162,9 +158,9 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
         reportedCorruption = corrupt;
         if (corrupt) return;
         awaitsRepair = member.serviceStatus().storeFault() == Problem.AWAITS_REPAIR;
-        if (!timers.isTimerActive(ReportDamage.INSTANCE)) reportDamage();
+        if (!timers.isTimerActive(new ReportDamage())) reportDamage();
         if (damage.recordCount() == 0) return;
-        timers.startSingleTimer(Check.INSTANCE, POLL_INTERVAL);
+        timers.startSingleTimer(new Check(), POLL_INTERVAL);
         fetcher.poll();
     }
 
@@ -195,7 +191,7 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
         dependencies.onMeasured().accept(new Measurement.Damage(damage, reason, minIndex));
         if (reason == null) return;
         reportedAtIndex = applied;
-        timers.startSingleTimer(ReportDamage.INSTANCE, dependencies.electionTimeout());
+        timers.startSingleTimer(new ReportDamage(), dependencies.electionTimeout());
     }
 
     private void reportCorruption() {

@@ -361,11 +361,9 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
 
     private void onRespond(long peer, long id, Outcome outcome) {
         var response = LeaderResponse.newBuilder().setId(id);
-        if (outcome instanceof Outcome.Success ok) {
-            response.setResponse(ok.response().toByteString());
-        }
-        if (outcome instanceof Outcome.Failure failure) {
-            response.setError(failure.error().number());
+        switch (outcome) {
+            case Outcome.Success(var message) -> response.setResponse(message.toByteString());
+            case Outcome.Failure(var error, var detail) -> response.setError(error.number());
         }
         batchFor(peer).addResponses(response);
     }

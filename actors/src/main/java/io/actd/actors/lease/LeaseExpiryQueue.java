@@ -125,10 +125,6 @@ final class LeaseExpiryQueue {
         scheduleCheckpoint(lease, now);
     }
 
-    int size() {
-        return leases.size();
-    }
-
     @Nullable
     TrackedLease find(long leaseId) {
         return leases.get(leaseId);

@@ -12,6 +12,7 @@ import io.actd.protocol.api.LeaseCheckpointRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.statemachine.CommandPayload;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -21,41 +22,30 @@ import org.jspecify.annotations.Nullable;
  * which the lessor issued it, because a later leader may have renewed the lease (spec L-13, track record L1).
  */
 record LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> lessor) {
-    /**
-     * Runs a linearizable read, which proves leadership and applies everything committed. Then sends the message, built
-     * from null on success or from the error.
-     */
-    void whenApplied(Function<@Nullable EtcdError, Lessor.Command> message) {
-        whenApplied(null, Origin.LOCAL, message);
+
+    private record Read(@Nullable List<Long> leaseIds, Origin origin, Consumer<@Nullable EtcdError> onDone)
+            implements ReadTask {
+        @Override
+        public void run() {
+            onDone.accept(null);
+        }
+
+        @Override
+        public void reject(EtcdError error) {
+            onDone.accept(error);
+        }
     }
 
-    /** Like {@link #whenApplied(Function)}, but waits only for the entries that {@link ReadTask#leaseIds} describes. */
+    /**
+     * Runs a linearizable read, which proves leadership and applies the committed entries that
+     * {@link ReadTask#leaseIds} describes. Then sends the message, built from null on success or from the error.
+     */
     void whenApplied(
             @Nullable List<Long> leaseIds, Origin origin, Function<@Nullable EtcdError, Lessor.Command> message) {
-        reads.linearizableRead(new ReadTask() {
-            @Override
-            public @Nullable List<Long> leaseIds() {
-                return leaseIds;
-            }
-
-            @Override
-            public Origin origin() {
-                return origin;
-            }
-
-            @Override
-            public void run() {
-                lessor.tell(message.apply(null));
-            }
-
-            @Override
-            public void reject(EtcdError error) {
-                lessor.tell(message.apply(error));
-            }
-        });
+        reads.linearizableRead(new Read(leaseIds, origin, error -> lessor.tell(message.apply(error))));
     }
 
-    /** Like {@link #whenApplied(Function)}, and also waits until all earlier proposals are applied. */
+    /** Like {@link #whenApplied}, and also waits until all earlier proposals are applied. */
     void whenProposalsApplied(long term, Function<@Nullable EtcdError, Lessor.Command> message) {
         var barrier = InternalRaftRequest.newBuilder().setLeaseCheckpoint(LeaseCheckpointRequest.getDefaultInstance());
         propose(
@@ -70,7 +60,8 @@ record LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> le
     }
 
     void clearCheckpoint(long term, TrackedLease lease, Function<Outcome, Lessor.Command> message) {
-        var clear = LeaseCheckpointRequest.newBuilder().addCheckpoints(checkpoint(lease.id, 0));
+        var clear = LeaseCheckpointRequest.newBuilder()
+                .addCheckpoints(LeaseCheckpoint.newBuilder().setID(lease.id));
         propose(term, requestFor(List.of(lease)).setLeaseCheckpoint(clear), message);
     }
 
@@ -80,7 +71,9 @@ record LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> le
      */
     void checkpoint(long term, List<TrackedLease> leases) {
         var checkpoints = LeaseCheckpointRequest.newBuilder();
-        for (var lease : leases) checkpoints.addCheckpoints(checkpoint(lease.id, lease.checkpointSeconds));
+        for (var lease : leases) {
+            checkpoints.addCheckpointsBuilder().setID(lease.id).setRemainingTTL(lease.checkpointSeconds);
+        }
         log.proposeInTerm(term, command(requestFor(leases).setLeaseCheckpoint(checkpoints)), outcome -> {});
     }
 
@@ -90,13 +83,6 @@ record LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> le
 
         leases.forEach(lease -> request.addLeaseGrantIds(lease.grantId));
         return request;
-    }
-
-    private static LeaseCheckpoint checkpoint(long leaseId, long remainingSeconds) {
-        return LeaseCheckpoint.newBuilder()
-                .setID(leaseId)
-                .setRemainingTTL(remainingSeconds)
-                .build();
     }
 
     private void propose(long term, InternalRaftRequest.Builder request, Function<Outcome, Lessor.Command> message) {

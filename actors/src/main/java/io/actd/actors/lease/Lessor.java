@@ -11,6 +11,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.statemachine.lease.LeaseChange;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -51,9 +52,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     public record Promoted(long term) implements Command {}
 
     /** This member is no longer the leader, and stops expiring leases (spec L-5). */
-    public enum Demoted implements Command {
-        INSTANCE
-    }
+    public record Demoted() implements Command {}
 
     /** A request about one lease that only the leader can serve. */
     public sealed interface Request extends Command {
@@ -78,9 +77,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     /** Lists all leases, on any member. The response is a {@code LeaseLeasesResponse} (spec L-17). */
     public record ListLeases(ResponseCallback reply) implements Command {}
 
-    enum Tick implements Command {
-        INSTANCE
-    }
+    record Tick() implements Command {}
 
     /** The result of {@link LessorLeadership#confirm}; {@code error} is null on success. */
     record LeadershipChecked(Object attempt, @Nullable EtcdError error) implements Command {}
@@ -107,9 +104,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     record RevokeCompleted(TrackedLease lease, Outcome outcome) implements Command {}
 
     /** The list of leases was sent to the callers that waited for it. */
-    enum Listed implements Command {
-        INSTANCE
-    }
+    record Listed() implements Command {}
 
     /** Maximum number of requests in each of the lessor's wait queues. */
     static final int MAX_WAITING = 10_000;
@@ -122,7 +117,10 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private final LessorLeadership leadership;
     private final LeaseRevoker revoker;
     private final LeaseRequestHandler requests;
-    private final LeaseListBatcher lists;
+    /** One list of all leases is built at a time, and the requests that arrive meanwhile share the next one. */
+    private final List<ResponseCallback> awaitingList = new ArrayList<>();
+
+    private boolean listing;
 
     /** Requests that wait for leadership to be confirmed, in order of arrival. */
     private final Deque<Request> parked = new ArrayDeque<>();
@@ -155,10 +153,9 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         this.leadership = new LessorLeadership(member, proposer, settings, clock);
         this.revoker = new LeaseRevoker(member, leadership, proposer, settings, metrics);
         this.requests = new LeaseRequestHandler(member, leadership, proposer, revoker, metrics);
-        this.lists = new LeaseListBatcher(leadership, new LeaseListings(member), context.getSelf());
         leadership.recover();
         // The delay is fixed, because after a process pause one tick is enough.
-        timers.startTimerWithFixedDelay(Tick.INSTANCE, settings.tick());
+        timers.startTimerWithFixedDelay(new Tick(), settings.tick());
     }
 
     @Override
@@ -171,8 +168,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
                 case Demoted demoted -> onDemoted();
                 case KeepAlive request -> whenLeading(request, () -> requests.onKeepAlive(request));
                 case TimeToLive request -> whenLeading(request, () -> requests.onTimeToLive(request));
-                case ListLeases request -> lists.add(request.reply());
-                case Listed listed -> lists.onListed();
+                case ListLeases request -> onListLeases(request.reply());
+                case Listed listed -> buildNextList();
                 case Tick due -> onTick();
                 case LeadershipChecked checked -> onLeadershipChecked(checked);
                 case KeepAliveChecked checked -> requests.onKeepAliveChecked(checked);
@@ -204,7 +201,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     public Behavior<Command> onSignal(Signal signal) {
         if (!(signal instanceof PreRestart || signal instanceof PostStop)) return Behaviors.unhandled();
         rejectParked(EtcdError.STOPPED);
-        lists.rejectAll(EtcdError.STOPPED);
+        awaitingList.forEach(callback -> callback.complete(Outcome.failure(EtcdError.STOPPED)));
+        awaitingList.clear();
         revoker.drainWaiters().forEach(keepAlive -> keepAlive.request().reject(EtcdError.STOPPED));
         return this;
     }
@@ -305,5 +303,27 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private void rejectParked(EtcdError error) {
         unpark(request -> request.reject(error));
+    }
+
+    private void onListLeases(ResponseCallback callback) {
+        awaitingList.add(callback);
+        if (!listing) buildNextList();
+    }
+
+    private void buildNextList() {
+        listing = !awaitingList.isEmpty();
+        if (!listing) return;
+        var batch = new ArrayDeque<>(awaitingList);
+        awaitingList.clear();
+        var self = getContext().getSelf();
+        var leases = leadership.leases();
+        new LeaseListings(member).listLeases(leases == null ? null : leases.all(), outcome -> {
+            try {
+                // A completed call refers to its encoded response, which no memory budget counts once it is sent.
+                while (!batch.isEmpty()) batch.remove().complete(outcome);
+            } finally {
+                self.tell(new Listed());
+            }
+        });
     }
 }

@@ -126,7 +126,7 @@ final class LessorLeadership {
         Function<@Nullable EtcdError, Lessor.Command> checked = error -> new Lessor.LeadershipChecked(started, error);
         if (leases != null) proposer.whenApplied(List.of(), Origin.LOCAL, checked);
         else if (term == restartedInTerm) proposer.whenProposalsApplied(term, checked);
-        else proposer.whenApplied(checked);
+        else proposer.whenApplied(null, Origin.LOCAL, checked);
     }
 
     /** Records the result of {@link #confirm}. Returns false, and ignores it, if it belongs to an earlier attempt. */

@@ -64,17 +64,13 @@ public interface MemberApi extends ProposalApi, ReadApi {
     void transferLeadership(long to, TransferReason reason, ResponseCallback callback);
 
     /** Returns the IDs of the members whose logs have this index. Only a leader knows any. */
-    default CompletionStage<Set<Long>> findMembersWithEntry(long index) {
-        return CompletableFuture.completedStage(Set.of());
-    }
+    CompletionStage<Set<Long>> findMembersWithEntry(long index);
 
     /** Returns the peers that are connected to this member. */
     PeerConnections connections();
 
     /** Returns what this member knows about the voters now. */
-    default Voters voters() {
-        return Voters.of(this, Voters.IGNORE_DELAYS);
-    }
+    Voters voters();
 
     /**
      * Asks a member, which may be this one, for its status. The stage never fails. If the member is not connected or
@@ -105,9 +101,7 @@ public interface MemberApi extends ProposalApi, ReadApi {
     PeerQueries queries();
 
     /** Returns Pekko Cluster's current view of the peers. */
-    default Reachability reachability() {
-        return Reachability.NONE;
-    }
+    Reachability reachability();
 
     /** Makes the peer transport dial a member also at these addresses, at which that member has responded. */
     default void introduce(PeerAddress found) {}

@@ -82,12 +82,7 @@ public record MemberConfig(
      * @param zone the failure domain of this member; empty if it has none
      */
     public record Reconfiguration(boolean strict, int maxLearners, boolean autoJoin, String zone) {
-        public static final Reconfiguration DEFAULTS = new Reconfiguration(true, 1);
-
-        /** Creates the settings of manual membership. */
-        public Reconfiguration(boolean strict, int maxLearners) {
-            this(strict, maxLearners, false, "");
-        }
+        public static final Reconfiguration DEFAULTS = new Reconfiguration(true, 1, false, "");
     }
 
     /** How much history automatic compaction retains (spec C-7, OP-93). */

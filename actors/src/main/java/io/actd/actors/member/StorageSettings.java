@@ -14,12 +14,7 @@ import io.actd.statemachine.snapshot.SnapshotEncoder;
 public record StorageSettings(BackendFactory engine, long walSegmentBytes, int snapshotChunkBytes) {
     /** The production settings. */
     public static final StorageSettings DEFAULT =
-            new StorageSettings(BackendFactory.NATIVE, WalOptions.DEFAULTS.segmentBytes());
-
-    /** Creates settings with the default size of snapshot chunks. */
-    public StorageSettings(BackendFactory engine, long walSegmentBytes) {
-        this(engine, walSegmentBytes, SnapshotEncoder.CHUNK_BYTES);
-    }
+            new StorageSettings(BackendFactory.NATIVE, WalOptions.DEFAULTS.segmentBytes(), SnapshotEncoder.CHUNK_BYTES);
 
     public StorageSettings withEngine(BackendFactory other) {
         return new StorageSettings(other, walSegmentBytes, snapshotChunkBytes);

@@ -3,7 +3,7 @@ package io.actd.actors.peer;
 import io.actd.persistence.environment.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -22,7 +22,7 @@ public final class RateLimitedLogger {
 
     private final Logger log;
     private final Clock clock;
-    private final Map<String, Subject> subjects = new LinkedHashMap<>();
+    private final SequencedMap<String, Subject> subjects = new LinkedHashMap<>();
 
     /** Creates a logger that writes to {@code log}. */
     public RateLimitedLogger(Logger log, Clock clock) {
@@ -46,9 +46,7 @@ public final class RateLimitedLogger {
         if (known == null) {
             known = new Subject();
             subjects.put(subject, known);
-            if (subjects.size() > MAX_SUBJECTS) {
-                subjects.remove(subjects.keySet().iterator().next());
-            }
+            if (subjects.size() > MAX_SUBJECTS) subjects.pollFirstEntry();
         }
         var line = error == null ? log.atWarn() : log.atWarn().addKeyValue("error", error);
         if (known.suppressed == 0) line.log(text);

@@ -2,6 +2,7 @@ package io.actd.actors.raft;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.PendingResponses;
@@ -19,6 +20,8 @@ import io.actd.raft.Membership;
 import io.actd.raft.Payload;
 import io.actd.raft.Raft;
 import io.actd.statemachine.CommandPayload;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +33,13 @@ final class ClientRequests {
     /** A read index that takes longer is counted as slow (spec OP-105). */
     private static final long SLOW_READ_NANOS = 500_000_000;
 
+    private static final int MAX_WAITING_CHANGES = 64;
+
     private final RaftNodeDependencies dependencies;
     private final PendingResponses pending;
     final RequestBatcher batcher;
-    private final ConfChangeQueue changes;
+    /** The Raft core accepts one membership change at a time (spec M-6), and none while no leader is known. */
+    private final Deque<ConfChangeProposal> changes = new ArrayDeque<>();
 
     /** The IDs of the requests that wait for a leadership transfer, by its target. */
     private final ListMultimap<Long, Long> transfers = ArrayListMultimap.create();
@@ -45,7 +51,6 @@ final class ClientRequests {
         this.dependencies = dependencies;
         this.pending = dependencies.pending();
         this.batcher = new RequestBatcher(pending, dependencies.metrics());
-        this.changes = new ConfChangeQueue(pending, dependencies.memberId());
         this.timeouts = new TimeoutClassifier(
                 dependencies.connections(),
                 dependencies.memberId(),
@@ -56,16 +61,50 @@ final class ClientRequests {
 
     void addConfChange(RaftNode.ChangeMembers change) {
         int maxLearners = dependencies.config().reconfiguration().maxLearners();
-        changes.add(ConfChangeProposal.local(change, maxLearners, nanoTime()));
+        byte[] entry = change.change().toEntryData(change.requestId(), maxLearners);
+        enqueue(new ConfChangeProposal(change.change(), change.requestId(), entry, nanoTime()));
+    }
+
+    private void enqueue(ConfChangeProposal change) {
+        if (changes.size() < MAX_WAITING_CHANGES) changes.add(change);
+        else fail(change, EtcdError.TOO_MANY_REQUESTS);
+    }
+
+    private void fail(ConfChangeProposal change, EtcdError error) {
+        if (change.requestId() != 0) pending.complete(change.requestId(), Outcome.failure(error));
     }
 
     /** Takes the next membership change; null if there is none or it was rejected. */
     @Nullable
     Event takeConfChange(Raft raft) {
-        var next = changes.next(raft);
+        var next = changes.poll();
         if (next == null) return null;
+        var error = next.change() instanceof MemberChange.Promote(long learner) ? checkPromotion(raft, learner) : null;
+        if (next.change() instanceof MemberChange.Automatic(var change, long term)
+                && term != 0
+                && (term != raft.currentTerm() || raft.leader() != dependencies.memberId())) {
+            error = EtcdError.LEADER_CHANGED;
+        }
+        if (error != null) {
+            fail(next, error);
+            return null;
+        }
         pending.setProposalTerm(next.requestId(), raft.currentTerm());
         return new Event.Propose(Entry.Type.CONF_CHANGE, List.of(next));
+    }
+
+    /**
+     * Returns the error that prevents this promotion, or null. As a voter, a lagging learner would delay commits until
+     * it has caught up (spec M-10). Unknown members are rejected here, or at the latest when the change is applied.
+     */
+    private @Nullable EtcdError checkPromotion(Raft raft, long memberId) {
+        var leaderMatch = raft.matchIndex(dependencies.memberId());
+        if (leaderMatch.isEmpty()) {
+            return EtcdError.LEADER_CHANGED; // this member was the leader when the request arrived
+        }
+        var learnerMatch = raft.matchIndex(memberId);
+        if (learnerMatch.isEmpty()) return EtcdError.MEMBER_NOT_FOUND;
+        return learnerMatch.getAsLong() < leaderMatch.getAsLong() * 0.9 ? EtcdError.LEARNER_NOT_READY : null;
     }
 
     /** Proposes again the commands that were lost with leaders of earlier terms (§8), which is now certain. */
@@ -135,7 +174,7 @@ final class ClientRequests {
                 onDropped(change, dropped.reason());
             } else if (dropped.reason() == Effect.DropReason.CONF_CHANGE_PENDING) {
                 // A forwarded change waits for the previous one, like a local change.
-                changes.add(ConfChangeProposal.forwarded(payload, nanoTime()));
+                enqueue(new ConfChangeProposal(null, 0, payload.bytes(), nanoTime()));
             }
         }
     }
@@ -150,14 +189,14 @@ final class ClientRequests {
 
     private void onDropped(ConfChangeProposal change, Effect.DropReason reason) {
         switch (reason) {
-            case NO_LEADER, CONF_CHANGE_PENDING -> changes.putBack(change); // spec M-6
+            case NO_LEADER, CONF_CHANGE_PENDING -> changes.addFirst(change); // spec M-6
             case LOG_FULL -> reject(change, EtcdError.TOO_MANY_REQUESTS);
             case NOT_A_MEMBER -> reject(change, EtcdError.PROPOSAL_DROPPED);
         }
     }
 
     private void reject(ConfChangeProposal change, EtcdError error) {
-        changes.reject(change, error);
+        fail(change, error);
         if (change.requestId() != 0) dependencies.metrics().count(MemberCounter.PROPOSALS_FAILED, 1);
     }
 
@@ -177,11 +216,20 @@ final class ClientRequests {
         for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
         int lateReads = reads.expire(deadline, EtcdError.TIMEOUT);
         dependencies.metrics().count(MemberCounter.READ_INDEXES_FAILED, lateReads);
-        int proposals = changes.expire(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
+        int proposals = expireChanges(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
         // Proposals that never reached the Raft core will not be applied (spec LM-1). All others still may be.
         if (!status.hasLeader()) proposals += batcher.expireProposals(deadline, EtcdError.DEADLINE_EXCEEDED);
         proposals += pending.expire(deadline, received -> timeouts.classify(received, now, status, membership));
         dependencies.metrics().count(MemberCounter.PROPOSALS_FAILED, proposals);
+    }
+
+    /** Fails the changes received before {@code cutoffNanos}, which are in no log, and returns their number. */
+    private int expireChanges(long cutoffNanos, EtcdError error) {
+        int before = changes.size();
+        changes.removeIf(change -> change.requestId() == 0
+                ? change.receivedNanos() - cutoffNanos < 0
+                : pending.expire(change.requestId(), cutoffNanos, error));
+        return before - changes.size();
     }
 
     private long nanoTime() {

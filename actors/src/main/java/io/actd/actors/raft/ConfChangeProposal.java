@@ -12,13 +12,4 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ConfChangeProposal(@Nullable MemberChange change, long requestId, byte[] bytes, long receivedNanos)
-        implements Payload {
-    static ConfChangeProposal local(RaftNode.ChangeMembers request, int maxLearners, long nowNanos) {
-        byte[] entry = request.change().toEntryData(request.requestId(), maxLearners);
-        return new ConfChangeProposal(request.change(), request.requestId(), entry, nowNanos);
-    }
-
-    static ConfChangeProposal forwarded(Payload entry, long nowNanos) {
-        return new ConfChangeProposal(null, 0, entry.bytes(), nowNanos);
-    }
-}
+        implements Payload {}

@@ -160,7 +160,7 @@ final class LeaderBehavior extends RoleBehavior {
     @Override
     void onExit() {
         senders.stopAll();
-        dependencies.applier().lessor().tell(Lessor.Demoted.INSTANCE);
+        dependencies.applier().lessor().tell(new Lessor.Demoted());
     }
 
     @Override

@@ -8,9 +8,11 @@ import io.actd.raft.Event;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,18 +21,11 @@ import org.jspecify.annotations.Nullable;
  * single id.
  */
 final class ReadQueue {
-    /** Reads that were submitted together. */
-    private static final class Batch {
-        final List<RaftNode.Read> reads;
 
-        boolean countedSlow;
+    /** The batches that were submitted, by their ID. */
+    private final Map<Long, List<RaftNode.Read>> pending = new HashMap<>();
 
-        Batch(List<RaftNode.Read> reads) {
-            this.reads = reads;
-        }
-    }
-
-    private final Map<Long, Batch> pending = new HashMap<>();
+    private final Set<Long> countedSlow = new HashSet<>();
     private List<RaftNode.Read> batched = new ArrayList<>();
     private long lastReadId;
 
@@ -48,14 +43,14 @@ final class ReadQueue {
 
     /** Closes the batch, and returns the event that asks for its read index. */
     Event takeBatch() {
-        pending.put(++lastReadId, new Batch(batched));
+        pending.put(++lastReadId, batched);
         batched = new ArrayList<>(batched.size());
         return new Event.ReadIndex(lastReadId);
     }
 
     /** Makes a batch of one read, and returns its ID. */
     long addAlone(RaftNode.Read read) {
-        pending.put(++lastReadId, new Batch(Lists.newArrayList(read)));
+        pending.put(++lastReadId, Lists.newArrayList(read));
         return lastReadId;
     }
 
@@ -63,8 +58,8 @@ final class ReadQueue {
     List<ReadTask> takeMatching(long readId, Predicate<ReadTask> matches) {
         var taken = new ArrayList<ReadTask>();
         pending.computeIfPresent(readId, (id, batch) -> {
-            batch.reads.removeIf(read -> matches.test(read.task()) && taken.add(read.task()));
-            return batch.reads.isEmpty() ? null : batch;
+            batch.removeIf(read -> matches.test(read.task()) && taken.add(read.task()));
+            return batch.isEmpty() ? null : batch;
         });
         return taken;
     }
@@ -87,31 +82,30 @@ final class ReadQueue {
     /** Removes a batch whose read index is known and returns its tasks; empty if they have expired meanwhile. */
     List<ReadTask> takeReady(long readId) {
         var batch = pending.remove(readId);
-        return batch == null ? List.of() : Lists.transform(batch.reads, RaftNode.Read::task);
+        return batch == null ? List.of() : Lists.transform(batch, RaftNode.Read::task);
     }
 
     /** Retries a batch that the Raft core dropped with the next leader, whereas etcd fails it (spec RG-3). */
     void onDropped(long readId) {
         var batch = pending.remove(readId);
-        if (batch != null) batched.addAll(batch.reads);
+        if (batch != null) batched.addAll(batch);
     }
 
     /** Counts the batches received before {@code cutoffNanos}; each is counted only once. */
     int countSlow(long cutoffNanos) {
-        int slow = 0;
-        for (var batch : pending.values()) {
-            if (batch.countedSlow || batch.reads.getFirst().receivedNanos() - cutoffNanos >= 0) continue;
-            batch.countedSlow = true;
-            slow++;
-        }
-        return slow;
+        countedSlow.retainAll(pending.keySet());
+        int before = countedSlow.size();
+        pending.forEach((id, batch) -> {
+            if (batch.getFirst().receivedNanos() - cutoffNanos < 0) countedSlow.add(id);
+        });
+        return countedSlow.size() - before;
     }
 
     /** Fails the reads received before {@code cutoffNanos} and returns their number. */
     int expire(long cutoffNanos, EtcdError error) {
         int expired = 0;
-        for (var batch : pending.values()) expired += expire(batch.reads, cutoffNanos, error);
-        pending.values().removeIf(batch -> batch.reads.isEmpty());
+        for (var batch : pending.values()) expired += expire(batch, cutoffNanos, error);
+        pending.values().removeIf(List::isEmpty);
         uncommitted.removeIf(ready -> !pending.containsKey(ready.readId()));
         return expired + expire(batched, cutoffNanos, error);
     }

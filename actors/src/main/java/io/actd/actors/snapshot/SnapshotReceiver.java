@@ -24,6 +24,8 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -38,6 +40,8 @@ import org.slf4j.event.Level;
  * until there is room.
  */
 public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiver.Command> {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
+
     /** The messages of the receiver. */
     public sealed interface Command {}
 
@@ -53,9 +57,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
     private record CheckRoom(SnapshotChunk chunk) implements Command {}
 
     /** The response to {@link Open}. */
-    public sealed interface OpenResponse {
-        SnapshotMetadata metadata();
-    }
+    public sealed interface OpenResponse {}
 
     /** The snapshot is loaded. It takes effect once the WAL records it. */
     public record Opened(SnapshotMetadata metadata, ReceivedSnapshot snapshot) implements OpenResponse {}
@@ -108,7 +110,6 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
     private SnapshotReceiver(
             ActorContext<Command> context, TimerScheduler<Command> timers, SnapshotDependencies dependencies) {
         super(context, timers);
-        context.setLoggerName(SnapshotReceiver.class); // otherwise Pekko names the logger after the timer
         this.dependencies = dependencies;
         this.lastChunkNanos = now();
         timers.startTimerWithFixedDelay(
@@ -333,7 +334,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
             }
             loaded.close();
         } catch (UncheckedIOException e) {
-            getContext().getLog().error("failed to load received snapshot at index {}", metadata.index(), e);
+            log.error("failed to load received snapshot at index {}", metadata.index(), e);
         }
         deletePendingUpTo(Long.MAX_VALUE);
         if (dependencies.machine().view().store().isIndexReleased()) {
@@ -382,16 +383,12 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
         try {
             dependencies.stores().deletePendingUpTo(index);
         } catch (UncheckedIOException e) {
-            getContext().getLog().warn("failed to delete received snapshot", e);
+            log.warn("failed to delete received snapshot", e);
         }
     }
 
     private void log(Level level, SnapshotMetadata metadata, String message) {
-        getContext()
-                .getLog()
-                .atLevel(level)
-                .addKeyValue("snapshot-index", metadata.index())
-                .log(message);
+        log.atLevel(level).addKeyValue("snapshot-index", metadata.index()).log(message);
     }
 
     private long now() {

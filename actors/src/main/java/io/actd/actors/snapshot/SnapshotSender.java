@@ -20,6 +20,8 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends one snapshot to one peer, chunk by chunk.
@@ -31,6 +33,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * undelivered, and the Raft core retries after the peer's next heartbeat response. Runs on the blocking dispatcher.
  */
 public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.Command> {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
+
     /** The messages of a sender. */
     public sealed interface Command {}
 
@@ -94,7 +98,6 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
             SnapshotPacer pacer,
             ActorRef<Finished> owner) {
         super(context, timers);
-        context.setLoggerName(SnapshotSender.class); // otherwise Pekko names the logger after the timer
         this.source = source;
         this.settings = source.settings();
         this.peer = peer;
@@ -168,7 +171,7 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
             try {
                 send(readChunk());
             } catch (UncheckedIOException e) {
-                getContext().getLog().error("failed to read snapshot from store: {}", e.getMessage());
+                log.error("failed to read snapshot from store: {}", e.getMessage());
 
                 return fail("store is unreadable");
             }
@@ -259,9 +262,7 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
     }
 
     private void log(String message, String error) {
-        var line = getContext()
-                .getLog()
-                .atInfo()
+        var line = log.atInfo()
                 .addKeyValue("remote-peer-id", Long.toHexString(peer))
                 .addKeyValue("snapshot-index", encoder.metadata().index())
                 .addKeyValue("chunks", nextSeq)

@@ -83,12 +83,10 @@ public final class SnapshotSenders<C> {
         running.put(peer, new Transfer(id, sender));
     }
 
-    /** Forwards a receiver's acknowledgement to its sender, or drops it if that transfer has finished. */
+    /** Forwards a receiver's acknowledgement to its current sender, which ignores those of other transfers. */
     public void onAck(long peer, SnapshotAck ack) {
         var transfer = running.get(peer);
-        if (transfer != null && transfer.transferId() == ack.getTransferId()) {
-            transfer.sender().tell(new SnapshotSender.Acknowledged(ack));
-        }
+        if (transfer != null) transfer.sender().tell(new SnapshotSender.Acknowledged(ack));
     }
 
     /** Removes a finished transfer. Returns false if the message is stale. */

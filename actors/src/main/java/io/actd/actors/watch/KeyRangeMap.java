@@ -1,5 +1,6 @@
 package io.actd.actors.watch;
 
+import com.google.common.collect.Ordering;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
@@ -21,6 +22,8 @@ final class KeyRangeMap<V> {
      * the shape depends only on the sequence of calls, so it is deterministic.
      */
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+    private static final Ordering<@Nullable ByteString> END_ORDER =
+            Ordering.from(ORDER).nullsLast();
 
     private final Map<ByteString, V> singles = new HashMap<>();
     private @Nullable Node<V> root;
@@ -154,15 +157,10 @@ final class KeyRangeMap<V> {
 
     private static <V> Node<V> updateHighestEnd(Node<V> node) {
         var highest = node.end;
-        if (node.left != null) highest = higher(highest, node.left.highestEnd);
-        if (node.right != null) highest = higher(highest, node.right.highestEnd);
+        if (node.left != null) highest = END_ORDER.max(highest, node.left.highestEnd);
+        if (node.right != null) highest = END_ORDER.max(highest, node.right.highestEnd);
         node.highestEnd = highest;
         return node;
-    }
-
-    private static @Nullable ByteString higher(@Nullable ByteString a, @Nullable ByteString b) {
-        if (a == null || b == null) return null;
-        return ORDER.compare(a, b) >= 0 ? a : b;
     }
 
     private static boolean isBelow(ByteString key, @Nullable ByteString end) {
@@ -171,9 +169,7 @@ final class KeyRangeMap<V> {
 
     private static <V> int compare(ByteString start, @Nullable ByteString end, Node<V> node) {
         int order = ORDER.compare(start, node.start);
-        if (order != 0) return order;
-        if (end == null || node.end == null) return Boolean.compare(end == null, node.end == null);
-        return ORDER.compare(end, node.end);
+        return order != 0 ? order : END_ORDER.compare(end, node.end);
     }
 
     private static @Nullable ByteString endOf(KeyRange range) {

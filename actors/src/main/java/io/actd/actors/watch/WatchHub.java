@@ -1,7 +1,6 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.api.MemberMetrics;
-import io.actd.actors.api.ReadApi;
 import io.actd.actors.watch.WatcherGroup.Subscriber;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
@@ -124,11 +123,6 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
      * opens.
      */
     public static Behavior<Command> create(
-            ReadApi member, WatchSettings settings, WatchActivity activity, MemberMetrics metrics) {
-        return create(WatchSource.of(member), settings, activity, metrics);
-    }
-
-    static Behavior<Command> create(
             WatchSource source, WatchSettings settings, WatchActivity activity, MemberMetrics metrics) {
         return Behaviors.setup(context -> new WatchHub(context, source, settings, activity, metrics));
     }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * @param headers builds headers with this member's IDs and term (spec H-1)
  * @param blocking runs the history reads
  */
-record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor blocking, Clock clock) {
+public record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor blocking, Clock clock) {
     long revision() {
         return store.get().revision();
     }
@@ -33,7 +33,7 @@ record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor 
         }
     }
 
-    static WatchSource of(ReadApi member) {
+    public static WatchSource of(ReadApi member) {
         return new WatchSource(
                 () -> member.state().store(),
                 member::header,

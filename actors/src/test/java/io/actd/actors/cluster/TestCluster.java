@@ -56,7 +56,7 @@ public final class TestCluster implements AutoCloseable {
     /** More revisions than most tests write. */
     private static final long KEPT_REVISIONS = 100_000;
 
-    private static final MemberConfig.Reconfiguration UNCHECKED = new MemberConfig.Reconfiguration(false, 1);
+    private static final MemberConfig.Reconfiguration UNCHECKED = new MemberConfig.Reconfiguration(false, 1, false, "");
 
     final InMemoryNetwork network = new InMemoryNetwork();
     final PausableClock clock = new PausableClock();

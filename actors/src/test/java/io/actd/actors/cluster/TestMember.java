@@ -65,6 +65,7 @@ import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.kv.Range;
+import io.actd.statemachine.snapshot.SnapshotEncoder;
 import io.actd.statemachine.testkit.Operations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -146,7 +147,7 @@ public final class TestMember {
         var peers = Objects.requireNonNullElse(network, sockets);
         var parts = new MemberDependencies(
                 environment(),
-                new StorageSettings(BackendFactory.NATIVE, WAL_SEGMENT_BYTES),
+                new StorageSettings(BackendFactory.NATIVE, WAL_SEGMENT_BYTES, SnapshotEncoder.CHUNK_BYTES),
                 peers,
                 metrics,
                 extensions);

@@ -61,7 +61,7 @@ class LeaseExpiryQueueTest {
                 queue.remove(lease.id);
                 expiries.remove(lease.id);
             }
-            assertEquals(expiries.size(), queue.size());
+            assertEquals(expiries.size(), queue.all().size());
         }
     }
 
@@ -99,7 +99,7 @@ class LeaseExpiryQueueTest {
             queue.grant(id, 9_000_000_000L, 0, id);
             if (id >= 10) queue.remove(id - 10);
         }
-        assertEquals(10, queue.size());
+        assertEquals(10, queue.all().size());
         long later = 1_000_000;
         assertEquals(10, queue.pollCheckpoints(later, 1000).size());
         assertEquals(10, queue.pollExpired(Long.MAX_VALUE, 1000).size());

@@ -70,7 +70,7 @@ final class LessorFixture implements AutoCloseable {
 
     void demote(long leader) {
         member.follow(leader, 99);
-        lessor.tell(Lessor.Demoted.INSTANCE);
+        lessor.tell(new Lessor.Demoted());
         settle();
     }
 
@@ -79,7 +79,7 @@ final class LessorFixture implements AutoCloseable {
         for (long left = duration.toMillis(); left > 0; left -= STEP.toMillis()) {
             long millis = Math.min(left, STEP.toMillis());
             clock.advance(Duration.ofMillis(millis));
-            lessor.tell(Lessor.Tick.INSTANCE);
+            lessor.tell(new Lessor.Tick());
             settle();
         }
     }

@@ -10,7 +10,9 @@ import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.Voters;
 import io.actd.actors.peer.PeerQueries;
+import io.actd.actors.peer.Reachability;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Clock;
@@ -45,6 +47,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -368,5 +371,20 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     @Override
     public PeerQueries queries() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Set<Long>> findMembersWithEntry(long index) {
+        return CompletableFuture.completedStage(Set.of());
+    }
+
+    @Override
+    public Voters voters() {
+        return Voters.of(this, Voters.IGNORE_DELAYS);
+    }
+
+    @Override
+    public Reachability reachability() {
+        return Reachability.NONE;
     }
 }

@@ -28,7 +28,7 @@ class ResultInSnapshotTest {
     @Test
     void writeReachesItsFollowerInASnapshot_getsItsResponse(@TempDir Path dir) {
         var extensions = new MemberExtensions(List.of(new RequestIdExtension()), List.of(), MembershipController.NONE);
-        var reconfiguration = new MemberConfig.Reconfiguration(false, 1);
+        var reconfiguration = new MemberConfig.Reconfiguration(false, 1, false, "");
         try (var cluster = TestCluster.withExtensions(dir, reconfiguration, CorruptionCheckSettings.NONE, extensions)) {
             TestMember.ok(cluster.leader().put("key", "old"));
             var put = PutRequest.newBuilder()

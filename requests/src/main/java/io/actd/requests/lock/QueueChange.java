@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
+import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.election.CampaignRequest;
@@ -101,7 +102,8 @@ public interface QueueChange extends Procedure, SimpleOperation {
 
         @Override
         public Operation delegate() {
-            return new DeleteRange(WaitQueues.delete(request.getKey()).getRequestDeleteRange());
+            return new DeleteRange(
+                    DeleteRangeRequest.newBuilder().setKey(request.getKey()).build());
         }
     }
 

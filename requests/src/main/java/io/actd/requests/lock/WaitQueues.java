@@ -101,21 +101,15 @@ final class WaitQueues {
      */
     static Txn putIfCreatedAt(long revision, ByteString key, ByteString value, long leaseId) {
         var put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(leaseId);
-        return ifCreatedAt(
-                revision, key, RequestOp.newBuilder().setRequestPut(put).build());
+        return ifCreatedAt(revision, key, RequestOp.newBuilder().setRequestPut(put));
     }
 
     static Txn deleteIfCreatedAt(long revision, ByteString key) {
-        return ifCreatedAt(revision, key, delete(key));
+        var delete = DeleteRangeRequest.newBuilder().setKey(key);
+        return ifCreatedAt(revision, key, RequestOp.newBuilder().setRequestDeleteRange(delete));
     }
 
-    static RequestOp delete(ByteString key) {
-        return RequestOp.newBuilder()
-                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
-                .build();
-    }
-
-    private static Txn ifCreatedAt(long revision, ByteString key, RequestOp write) {
+    private static Txn ifCreatedAt(long revision, ByteString key, RequestOp.Builder write) {
         var created = Compare.newBuilder()
                 .setKey(key)
                 .setTarget(Compare.CompareTarget.CREATE)
