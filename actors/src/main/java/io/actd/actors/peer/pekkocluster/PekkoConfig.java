@@ -65,11 +65,12 @@ public final class PekkoConfig {
      * @param release the version of actd, such as {@code 1.0.0} or {@code 1.0.0-rc.1}
      */
     public static Config attributes(String zone, String release) {
-        var roles = zone.isEmpty() ? List.of() : List.of(ZONE_ROLE + zone);
+        // Pekko would reject a list if an embedding application runs with -Dpekko.cluster.roles.0.
+        var roles = ConfigFactory.parseString(zone.isEmpty() ? "" : "pekko.cluster.roles.0 = " + ZONE_ROLE + zone);
         // Pekko rejects a dot in the pre-release part (findings/pekko-version-is-not-semantic.sh).
         var parts = release.replaceFirst("\\+.*", "").split("-", 2);
         var version = parts.length == 1 ? parts[0] : parts[0] + "-" + parts[1].replace('.', '-');
-        return ConfigFactory.parseMap(Map.of("pekko.cluster.roles", roles, "pekko.cluster.app-version", version));
+        return roles.withFallback(ConfigFactory.parseMap(Map.of("pekko.cluster.app-version", version)));
     }
 
     /**
