@@ -4,7 +4,7 @@ import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.pekko.ActdStore;
 import io.actd.pekko.persistence.ActdProjection;
-import java.sql.Connection;
+import io.actd.pekko.persistence.SqlProjection.Session;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,13 +14,11 @@ import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.EventEnvelope;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
-import org.apache.pekko.projection.jdbc.JdbcSession;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 
@@ -30,36 +28,6 @@ final class ProjectionBench {
     static final int EVENTS = 20_000;
     private static final int COUNTERS = 100;
     private static final int POLL_MILLIS = 50;
-
-    private record Session(Connection connection) implements JdbcSession {
-        static Session open(DataSource pool) {
-            try {
-                return new Session(pool.getConnection());
-            } catch (SQLException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-
-        @Override
-        public <R> R withConnection(Function<Connection, R> work) throws Exception {
-            return work.apply(connection);
-        }
-
-        @Override
-        public void commit() throws SQLException {
-            connection.commit();
-        }
-
-        @Override
-        public void rollback() throws SQLException {
-            connection.rollback();
-        }
-
-        @Override
-        public void close() throws SQLException {
-            connection.close();
-        }
-    }
 
     /** Prints one more row for the table of {@link JournalBench}. The single rounds go to standard error. */
     static void compare(ActorSystem<?> actd, ActorSystem<?> jdbc, String url, int rounds, int seconds) throws Exception {
@@ -102,7 +70,7 @@ final class ProjectionBench {
         JdbcHandler<EventEnvelope<byte[]>, Session> handler = new JdbcHandler<>() {
             @Override
             public void process(Session session, EventEnvelope<byte[]> envelope) throws SQLException {
-                try (var increment = session.connection.prepareStatement(
+                try (var increment = session.connection().prepareStatement(
                         "INSERT INTO counters VALUES (?, ?, 1) ON CONFLICT (run, id) DO UPDATE SET n = counters.n + 1")) {
                     increment.setString(1, run);
                     increment.setInt(2, counter(envelope));

@@ -18,6 +18,7 @@ import io.actd.testkit.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
 import org.apache.pekko.persistence.journal.EventAdapter;
@@ -42,6 +44,9 @@ import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.projection.ProjectionBehavior;
+import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
@@ -263,19 +268,17 @@ class JournalMigrationIT {
         assertTrue(failure.getMessage().contains("should have 301 events"), failure.getMessage());
         assertEquals(List.of(), recovered(actd, "p"));
 
-        migration.run(tagCounts(), Set.of(), progress -> {});
+        migration.run(query(lineOfGuide("migrate-a-pekko-journal.md", "SELECT tag")), Set.of(), progress -> {});
         assertEquals(
                 events.stream().filter(event -> !event.equals("dropped")).toList(),
                 sales(Plugins.ACTD, EventEnvelope::event));
     }
 
-    /** Runs the query of the guide. */
-    private static Map<String, Long> tagCounts() throws Exception {
-        var guide = Files.readAllLines(Path.of("../../docs/how-to/migrate-a-pekko-journal.md"));
-        return query(guide.stream()
-                .filter(line -> line.contains("SELECT tag"))
+    private static String lineOfGuide(String guide, String text) throws IOException {
+        return Files.readAllLines(Path.of("../../docs/how-to", guide)).stream()
+                .filter(line -> line.contains(text))
                 .findAny()
-                .orElseThrow());
+                .orElseThrow();
     }
 
     private static Map<String, Long> query(String sql) {
@@ -307,16 +310,16 @@ class JournalMigrationIT {
 
     @Test
     void sqlProjectionOfTheGuide_countsEachEventOnceAcrossAMigrationAndARestart() throws Exception {
-        var database = new PGSimpleDataSource();
-        database.setUrl(postgres.url());
-        join(JdbcProjection.createTablesIfNotExists(() -> SqlProjection.Session.open(database), toTyped(jdbc)));
-        join(SchemaUtils.applyScript("CREATE TABLE sold (item text PRIMARY KEY, total bigint)", jdbc));
+        var database = emptyReadModel();
 
         sellAndProject("tea", jdbc, Plugins.JDBC, database);
-        SqlProjection.setOffset(database, migrate(Plugins.JDBC, Plugins.ACTD), "sale");
+        var report = migrate(Plugins.JDBC, Plugins.ACTD);
+        SqlProjection.setOffset(database, report, "sale");
         sellAndProject("milk", actd, Plugins.ACTD, database);
         sellAndProject("sugar", actd, Plugins.ACTD, database);
         assertEquals(Map.of("tea", 1L, "milk", 1L, "sugar", 1L), query("SELECT * FROM sold"));
+
+        assertThrows(IllegalStateException.class, () -> SqlProjection.setOffset(emptyReadModel(), report, "sale"));
 
         var code = Files.readString(Path.of("src/test/java/io/actd/pekko/persistence/SqlProjection.java"));
         var guide = Files.readString(Path.of("../../docs/how-to/pekko-projection-to-sql.md"));
@@ -328,10 +331,65 @@ class JournalMigrationIT {
         }
     }
 
+    @Test
+    void sqlProjectionBySlices_continuesAfterARestartWithTheColumnsOfTheGuide() throws Exception {
+        var database = emptyReadModel();
+        join(SchemaUtils.applyScript(lineOfGuide("pekko-projection-to-sql.md", "ALTER TABLE"), jdbc));
+        var source = EventSourcedProvider.<String>eventsBySlices(toTyped(jdbc), "actd.query", "till", 0, 1023);
+        var till = Ledger.of(actd, "till|" + "long".repeat(60));
+        for (var item : List.of("tea", "milk")) {
+            Ledger.write(till, item);
+            runUntilSold(
+                    item,
+                    ProjectionBehavior.create(JdbcProjection.exactlyOnce(
+                            ProjectionId.of("sales", "0-1023"),
+                            source,
+                            () -> SqlProjection.Session.open(database),
+                            CountSalesBySlices::new,
+                            toTyped(jdbc))));
+        }
+        assertEquals(Map.of("tea", 1L, "milk", 1L), query("SELECT * FROM sold"));
+    }
+
+    private static final class CountSalesBySlices
+            extends JdbcHandler<org.apache.pekko.persistence.query.typed.EventEnvelope<String>, SqlProjection.Session> {
+        @Override
+        public void process(
+                SqlProjection.Session session, org.apache.pekko.persistence.query.typed.EventEnvelope<String> envelope)
+                throws SQLException {
+            // A repeated event violates the primary key.
+            try (var statement = session.connection().prepareStatement("INSERT INTO sold VALUES (?, 1)")) {
+                statement.setString(1, envelope.event());
+                statement.executeUpdate();
+            }
+        }
+    }
+
+    /** Its connections do not commit by themselves, as is usual in a pool for projections. */
+    private DataSource emptyReadModel() {
+        var database = new PGSimpleDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                var connection = super.getConnection();
+                connection.setAutoCommit(false);
+                return connection;
+            }
+        };
+        database.setUrl(postgres.url());
+        join(SchemaUtils.applyScript("DROP TABLE IF EXISTS sold, pekko_projection_offset_store", jdbc));
+        join(JdbcProjection.createTablesIfNotExists(() -> SqlProjection.Session.open(database), toTyped(jdbc)));
+        join(SchemaUtils.applyScript("CREATE TABLE sold (item text PRIMARY KEY, total bigint)", jdbc));
+        return database;
+    }
+
     private void sellAndProject(String item, ActorSystem writer, Plugins plugins, DataSource database)
             throws Exception {
         Ledger.ask(Ledger.of(writer, "till"), new Ledger.Write(List.of(new Tagged(item, Set.of("sale")))));
-        var worker = spawnAnonymous(jdbc, SqlProjection.worker(toTyped(jdbc), database, plugins.readJournal(), "sale"));
+        runUntilSold(item, SqlProjection.worker(toTyped(jdbc), database, plugins.readJournal(), "sale"));
+    }
+
+    private void runUntilSold(String item, Behavior<ProjectionBehavior.Command> projection) {
+        var worker = spawnAnonymous(jdbc, projection);
         Polling.await(
                 item,
                 Duration.ofMinutes(1),

@@ -4,6 +4,9 @@ import static io.actd.pekko.persistence.ProjectionIT.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Store;
@@ -26,12 +29,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.slf4j.LoggerFactory;
 
 @ActdTest
 @Tag("slow")
 class SliceProjectionIT {
     private static final int ENTITIES = 16;
 
+    private final Logger rootLogger = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    private final ListAppender<ILoggingEvent> errors = new ListAppender<>();
     private ActorSystem system;
     private Store store;
     private List<ActorRef> carts;
@@ -40,11 +46,15 @@ class SliceProjectionIT {
     @BeforeEach
     void open(ActdCluster cluster, Store store, TestInfo test) {
         this.store = store;
+        errors.start();
+        rootLogger.addAppender(errors);
         store.delete(Op.delete(Keys.all()));
         // Without restarts, a worker that takes a change of the workers for a failure stops for good.
         var restarts = test.getDisplayName().startsWith("nameHasOffsetsOfTags") ? -1 : 0;
         system = JournalIT.start(
-                cluster, ProjectionIT.SETTINGS + "pekko.projection.restart-backoff.max-restarts = " + restarts);
+                cluster,
+                ProjectionIT.SETTINGS + "pekko.loglevel = ERROR, pekko.projection.restart-backoff.max-restarts = "
+                        + restarts);
         // The last character spreads the IDs evenly over the slices.
         carts = IntStream.range(0, ENTITIES)
                 .mapToObj(i -> Ledger.of(system, "cart|" + (char) ('a' + 64 * i)))
@@ -53,6 +63,7 @@ class SliceProjectionIT {
 
     @AfterEach
     void close() {
+        rootLogger.detachAppender(errors);
         system.terminate();
         system.getWhenTerminated().toCompletableFuture().join();
     }
@@ -114,8 +125,8 @@ class SliceProjectionIT {
         }
         writing.set(false);
         load.join();
-
         assertEachEventIsSeenOnce();
+        assertEquals(List.of(), loggedErrors());
     }
 
     private void awaitMoreEvents() {
@@ -152,6 +163,13 @@ class SliceProjectionIT {
 
         start(2);
         assertEachEventIsSeenOnce();
+        assertEquals(List.of(), loggedErrors());
+    }
+
+    private List<ILoggingEvent> loggedErrors() {
+        synchronized (errors) {
+            return List.copyOf(errors.list);
+        }
     }
 
     @Test
@@ -162,6 +180,7 @@ class SliceProjectionIT {
         await("the failure", () -> ActdProjection.status(system, "carts").toCompletableFuture().join().values().stream()
                 .anyMatch(status -> status.error().contains("reset the projection")));
 
+        await("the logged failure", () -> !loggedErrors().isEmpty());
         for (int i = 0; i < 2; i++) {
             ActdProjection.reset(system, "carts", Keys.prefix("seen/"))
                     .toCompletableFuture()

@@ -16,12 +16,12 @@ import org.apache.pekko.projection.jdbc.JdbcSession;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 
-/** The code of {@code docs/how-to/pekko-projection-to-sql.md}. */
-final class SqlProjection {
+/** The code of {@code docs/how-to/pekko-projection-to-sql.md}. The journal benchmark uses its session too. */
+public final class SqlProjection {
     private SqlProjection() {}
 
-    record Session(Connection connection) implements JdbcSession {
-        static Session open(DataSource database) {
+    public record Session(Connection connection) implements JdbcSession {
+        public static Session open(DataSource database) {
             try {
                 var connection = database.getConnection();
                 connection.setAutoCommit(false);
@@ -75,13 +75,16 @@ final class SqlProjection {
 
     static void setOffset(DataSource database, JournalMigration.Report report, String tag) throws SQLException {
         var offset = (Sequence) report.lastOffsets().getOrDefault(tag, Offset.sequence(0));
-        var sql = "UPDATE pekko_projection_offset_store SET current_offset = ?"
+        var sql = "UPDATE pekko_projection_offset_store SET current_offset = ?, manifest = 'SEQ'"
                 + " WHERE projection_name = 'sales' AND projection_key = ?";
         try (var connection = database.getConnection();
                 var statement = connection.prepareStatement(sql)) {
+            connection.setAutoCommit(true);
             statement.setString(1, Long.toString(offset.value()));
             statement.setString(2, tag);
-            statement.executeUpdate();
+            if (statement.executeUpdate() == 0 && offset.value() > 0) {
+                throw new IllegalStateException("the projection has no offset for " + tag);
+            }
         }
     }
 }
