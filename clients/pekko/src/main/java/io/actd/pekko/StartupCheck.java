@@ -1,5 +1,6 @@
 package io.actd.pekko;
 
+import com.typesafe.config.ConfigException;
 import java.util.List;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
@@ -12,11 +13,12 @@ import org.apache.pekko.actor.Extension;
  * <ul>
  *   <li>An unsupported version of Pekko causes an {@link IllegalStateException}. Otherwise a linkage error would stop
  *       the application later.
- *   <li>An invalid setting causes a {@link com.typesafe.config.ConfigException}. Otherwise it would be noticed only
- *       when the first plugin needs the store, and would fail only the actor of that plugin.
+ *   <li>An invalid setting causes a {@link ConfigException}. Otherwise it would be noticed only when the first plugin
+ *       needs the store, and would fail only the actor of that plugin.
  * </ul>
  */
 public final class StartupCheck extends AbstractExtensionId<Extension> {
+    private static final String SET_BY_EMBEDDED_CONF = "pekko.coordinated-shutdown.phases.actd-stop-member.depends-on";
 
     /** Called by Pekko, for {@code pekko.library-extensions}. */
     public StartupCheck() {}
@@ -35,6 +37,13 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
             }
         }
         ActdSettings.of(config);
+        // The guide of Cluster Bootstrap assigns this list, which would leave a node without its member.
+        if (config.hasPath(SET_BY_EMBEDDED_CONF)
+                && !config.getStringList("pekko.extensions").contains("io.actd.pekko.embedded.EmbeddedStore")) {
+            throw new ConfigException.BadValue(
+                    "pekko.extensions",
+                    "it has lost the entry of actd-embedded.conf; add your extensions with += instead of =");
+        }
         return new Extension() {};
     }
 

@@ -30,6 +30,7 @@ final class NodeMember {
     private final CompletableFuture<Done> stopped = new CompletableFuture<>();
     private final CompletableFuture<ActorRef<Stop>> parent = new CompletableFuture<>();
     private final Behavior<EmbeddedMember.Command> member;
+    private volatile boolean removed;
     private volatile Supplier<ServiceStatus> status = () -> ServiceStatus.INITIAL;
 
     /** Prepares the member. Throws a {@link ConfigException} if a flag is invalid. */
@@ -67,6 +68,12 @@ final class NodeMember {
                                             "shutting down, because the member has failed: {}",
                                             failed.getCause().getMessage());
                             CoordinatedShutdown.get(context.getSystem()).runAll(new EmbeddedStore.MemberFailed());
+                        } else if (CoordinatedShutdown.get(context.getSystem())
+                                .getShutdownReason()
+                                .isEmpty()) {
+                            context.getLog()
+                                    .warn("the member was removed from the store, so this node continues as a client");
+                            removed = true;
                         }
                         stopped.complete(Done.getInstance());
                         return Behaviors.stopped();
@@ -77,6 +84,7 @@ final class NodeMember {
 
     /** Returns whether a rolling update may stop the next node. */
     boolean isReady() {
+        if (removed) return true;
         var now = status.get();
         return !stopped.isDone()
                 && now.phase() == ServiceStatus.Phase.SERVING

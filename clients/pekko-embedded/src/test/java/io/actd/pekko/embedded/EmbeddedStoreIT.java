@@ -221,6 +221,65 @@ class EmbeddedStoreIT {
         }
     }
 
+    @Test
+    @Tag("rotating")
+    void memberIsDrained_nodeContinuesAsAClient() throws Exception {
+        var second = start(2, "");
+        ActorSystem[] all = {start(1, ""), second, start(3, ""), start(4, "")};
+        formCluster(all);
+        awaitReady(all);
+        var cluster = ActdStore.get(all[0]).store().cluster();
+        cluster.removeMember(cluster.status("http://127.0.0.2:" + ports[1]).memberId());
+        awaitLog("this node continues as a client");
+        awaitReady(second);
+        assertEquals(1L, count(second));
+    }
+
+    @Test
+    @Tag("slow")
+    void extensionsAreAssigned_startFails() {
+        var failure = assertThrows(ConfigException.class, () -> start(1, "pekko.extensions = []"));
+        assertTrue(failure.getMessage().contains("+= instead of ="), failure.getMessage());
+    }
+
+    @Test
+    @Tag("slow")
+    void dataDirectoryIsMissing_processExitsWithAnError() throws Exception {
+        var file = Files.writeString(dir.resolve("application.conf"), """
+                include "actd-embedded"
+                actd.embedded.data-dir = unmounted
+                pekko { cluster.roles = [actd], logger-startup-timeout = 1m }
+                pekko.remote.artery { canonical { hostname = "127.0.0.1", port = %d }, bind.bind-timeout = 1m }
+                """.formatted(ports[0]));
+        var output = dir.resolve("output");
+        var process = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dconfig.file=" + file,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Application.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            await("the exit", () -> !process.isAlive());
+            var printed = Files.readString(output);
+            assertTrue(printed.contains("mount or create it"), printed);
+            assertEquals(1, process.exitValue());
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    static final class Application {
+        private Application() {}
+
+        public static void main(String[] args) {
+            ActorSystem.create("shop");
+        }
+    }
+
     private ActorSystem start(int number, String more) throws IOException {
         Files.createDirectories(dir.resolve("n" + number));
         var config = """
