@@ -114,10 +114,16 @@ public final class ActdLease extends Lease {
                 }
                 forget();
             }
-            long deadline = System.nanoTime() + timeout.toNanos();
-            return (resolver == null ? tryAcquire(lost, deadline) : acquireOrBorrow(resolver.side(), lost, deadline))
-                    .thenApply(this::confirm);
+            // The resolver asks only once, and must not wait behind the shards.
+            var acquired = resolver == null
+                    ? store.enqueue(() -> tryAcquire(lost, newDeadline()))
+                    : acquireOrBorrow(resolver.side(), lost, newDeadline());
+            return acquired.thenApply(this::confirm);
         });
+    }
+
+    private long newDeadline() {
+        return System.nanoTime() + timeout.toNanos();
     }
 
     private CompletionStage<Boolean> acquireOrBorrow(

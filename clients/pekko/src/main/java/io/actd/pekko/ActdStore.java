@@ -5,9 +5,12 @@ import io.actd.client.Session;
 import io.actd.client.Store;
 import io.actd.client.recipes.ServiceRegistry;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -32,6 +35,7 @@ public final class ActdStore implements Extension {
 
     private static final Duration RESTORE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
+    private static final int CONCURRENT_ACQUISITIONS = 16;
     private static final Id ID = new Id();
 
     /** The reason for a shutdown after a restore. {@code reference.conf} gives it an exit status. */
@@ -59,6 +63,9 @@ public final class ActdStore implements Extension {
     private final AtomicBoolean shutsDownOnRestore = new AtomicBoolean();
     private final AtomicBoolean restored = new AtomicBoolean();
     private @Nullable CompletableFuture<Session> session; // guarded by this
+
+    /** The latest acquisitions of leases, oldest first. Guarded by itself. */
+    private final Queue<CompletionStage<?>> acquisitions = new ArrayDeque<>();
 
     private ActdStore(ExtendedActorSystem system) {
         var settings = ActdSettings.of(system.settings().config());
@@ -170,6 +177,24 @@ public final class ActdStore implements Extension {
             session = last;
         }
         return last;
+    }
+
+    /**
+     * Starts the acquisition of a lease when few others are in progress. If hundreds of shards asked a slow store at
+     * once, all would time out, and their retries would keep it overloaded.
+     */
+    CompletionStage<Boolean> enqueue(Supplier<CompletionStage<Boolean>> acquisition) {
+        var turn = new CompletableFuture<Done>();
+        var result = turn.thenCompose(done -> acquisition.get());
+        CompletionStage<?> earlier;
+        synchronized (acquisitions) {
+            acquisitions.add(result);
+            earlier = acquisitions.size() > CONCURRENT_ACQUISITIONS
+                    ? acquisitions.remove()
+                    : CompletableFuture.completedStage(true);
+        }
+        earlier.whenCompleteAsync((taken, failure) -> turn.complete(Done.getInstance()), system.dispatcher());
+        return result;
     }
 
     private synchronized CompletionStage<Done> close() {

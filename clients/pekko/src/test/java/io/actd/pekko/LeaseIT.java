@@ -18,11 +18,13 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.coordination.lease.LeaseException;
@@ -203,6 +205,25 @@ class LeaseIT {
         assertTrue(done(lease(one, "d", "owner").acquire()));
         cluster.leader().kill();
         assertTrue(done(lease(one, "e", "owner").acquire()));
+    }
+
+    @Test
+    void hundredsOfShardsAskASlowStore_waitForTheirTurnButTheResolverDoesNot(ActdCluster cluster) throws Exception {
+        one.terminate();
+        one = TestActorSystems.start(cluster.endpoints(), "actd { prefix = many, lease.lease-operation-timeout = 1s }");
+        acquireSoon(lease(one, "first", "owner"));
+        var shards = IntStream.range(0, 320)
+                .mapToObj(i -> lease(one, "shard-" + i, "owner"))
+                .toList();
+        var resolver = lease(one, "orders-pekko-sbr", "owner");
+
+        cluster.members().forEach(member -> member.pause());
+        var acquired = shards.stream()
+                .map(shard -> shard.acquire().exceptionally(slow -> false).toCompletableFuture())
+                .toList();
+        assertThrows(ExecutionException.class, () -> done(resolver.acquire()));
+        cluster.members().forEach(member -> member.resume());
+        assertTrue(acquired.stream().map(CompletableFuture::join).toList().contains(true));
     }
 
     @Test
