@@ -19,11 +19,12 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses the writes of clients, hides an incomplete copy, and makes linearizable reads wait for the source. */
-record StandbyAdmission(CompletableFuture<StandbyTasks> tasks) implements CallListener {
+record StandbyAdmission(Supplier<StandbyTasks> tasks) implements CallListener {
     /** The methods that work before the standby has the source's users, when anybody may call them. */
     private static final Set<String> ALWAYS = Set.of("Authenticate", "AuthStatus", "MemberList", "StandbyChange");
 
@@ -45,8 +46,7 @@ record StandbyAdmission(CompletableFuture<StandbyTasks> tasks) implements CallLi
 
     @Override
     public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
-        if (!tasks.isDone()) return null; // only a simulated member serves clients without them
-        var standby = tasks.join().member().visibleState();
+        var standby = tasks.get().member().visibleState();
         if (StandbyTable.acceptsWrites(standby.getPhase())) return null;
         var name = method.descriptor().getName();
         if (call.policy().priority() == Priority.STATUS || ALWAYS.contains(name)) return null;
@@ -69,9 +69,8 @@ record StandbyAdmission(CompletableFuture<StandbyTasks> tasks) implements CallLi
     public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
         if (!method.descriptor().isServerStreaming()
                 || call.policy().consistency() != Consistency.LINEARIZABLE
-                || !tasks.isDone()
                 || StandbyTable.acceptsWrites(
-                        tasks.join().member().visibleState().getPhase())) {
+                        tasks.get().member().visibleState().getPhase())) {
             return null;
         }
         return new Observer() {
@@ -92,13 +91,13 @@ record StandbyAdmission(CompletableFuture<StandbyTasks> tasks) implements CallLi
 
     private @Nullable CompletionStage<?> awaitSource(Operation.Policy policy) {
         return policy.consistency() == Consistency.LINEARIZABLE
-                ? tasks.join().sourceRevision().awaitCurrent()
+                ? tasks.get().sourceRevision().awaitCurrent()
                 : null;
     }
 
     /** Refuses a write. During a takeover it first waits, because the fence sends the source's clients here. */
     private CompletionStage<Done> awaitTakeover(Call call, int pollsLeft) {
-        var standby = tasks.join().member().visibleState();
+        var standby = tasks.get().member().visibleState();
         if (StandbyTable.acceptsWrites(standby.getPhase())) return CompletableFuture.completedStage(Done.getInstance());
         if (standby.getPhase() != Phase.FENCING || pollsLeft == 0) {
             boolean isStranger = AuthState.of(call.state()).enabled() && call.userName() == null;

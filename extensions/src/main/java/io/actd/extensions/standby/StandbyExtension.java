@@ -66,7 +66,7 @@ public final class StandbyExtension implements Extension, StateExtension {
         var environment = setup.environment();
         var tasks = new CompletableFuture<StandbyTasks>();
         setup.onOpened(member -> tasks.complete(new StandbyTasks(new LocalMember(member, settings, environment))));
-        setup.addCallListener(new StandbyAdmission(tasks));
+        setup.addCallListener(new StandbyAdmission(tasks::join));
         setup.addMethod(RpcMethod.of(
                 ExtensionGrpc.getStandbyChangeMethod(), request -> new StandbyChange(request, tasks::join)));
         StatusSource source = () -> tasks.isDone() ? tasks.join().status() : Optional.empty();

@@ -5,6 +5,8 @@ import io.actd.actors.api.MemberEvent;
 import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
+import io.actd.extensions.standby.StandbyExtension;
+import io.actd.node.extension.Extensions;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
@@ -72,7 +74,10 @@ public final class Host {
         default void onProcessExit(Host host, ExitCause cause, @Nullable Throwable reason) {}
     }
 
-    private static final FlagTable FLAG_TABLE = FlagTable.load();
+    /** The standby is left out, because it needs threads and sockets. */
+    private static final FlagTable FLAG_TABLE = FlagTable.load(Extensions.ALL.stream()
+            .filter(extension -> !(extension instanceof StandbyExtension))
+            .toList());
 
     private final String name;
     private final @Nullable MembershipSettings managed;
