@@ -33,6 +33,7 @@ public record GrpcStatus(
     public static final int DEADLINE_EXCEEDED = 4;
     public static final int NOT_FOUND = 5;
     public static final int RESOURCE_EXHAUSTED = 8;
+    public static final int FAILED_PRECONDITION = 9;
     public static final int UNIMPLEMENTED = 12;
     public static final int INTERNAL = 13;
     public static final int UNAVAILABLE = 14;

@@ -36,12 +36,16 @@ final class JsonWriter {
 
     /** Encodes a {@code google.rpc.Status}, which has a code and a message. */
     static byte[] status(GrpcStatus status) {
-        return toBytes(status.message().length(), out -> write(status, out));
+        return toBytes(status.message().length(), out -> write(status, false, out));
     }
 
-    /** Returns the last line of a stream that failed. */
+    /**
+     * Returns the last line of a stream that failed. FAILED_PRECONDITION, with which a standby refuses a keep-alive,
+     * also gets the field {@code grpc_code} of etcd 3.5. Without it, Patroni 3 demotes its primary instead of retrying.
+     */
     static byte[] error(GrpcStatus status) {
-        return line("error", status.message().length(), out -> write(status, out));
+        boolean hasGrpcCode = status.code() == GrpcStatus.FAILED_PRECONDITION;
+        return line("error", status.message().length(), out -> write(status, hasGrpcCode, out));
     }
 
     private static byte[] line(String field, int messageBytes, Content value) {
@@ -54,9 +58,10 @@ final class JsonWriter {
         });
     }
 
-    private static void write(GrpcStatus status, JsonGenerator out) throws IOException {
+    private static void write(GrpcStatus status, boolean hasGrpcCode, JsonGenerator out) throws IOException {
         out.writeStartObject();
         out.writeNumberField("code", status.code());
+        if (hasGrpcCode) out.writeNumberField("grpc_code", status.code());
         if (!status.message().isEmpty()) out.writeStringField("message", status.message());
         out.writeEndObject();
     }

@@ -35,7 +35,7 @@ final class Patroni implements AutoCloseable {
                 etcd3: {hosts: "%s", use_proxies: true}
                 restapi: {listen: "127.0.0.1:%d", connect_address: "127.0.0.1:%<d"}
                 bootstrap:
-                  dcs: {ttl: %d, loop_wait: %d, retry_timeout: 10}
+                  dcs: {ttl: %d, loop_wait: %d, retry_timeout: 14}
                   initdb: [no-sync, {locale: C}]
                 postgresql:
                   listen: 127.0.0.1:%d

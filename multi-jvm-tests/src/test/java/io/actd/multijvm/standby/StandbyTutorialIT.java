@@ -1,5 +1,7 @@
 package io.actd.multijvm.standby;
 
+import io.actd.persistence.testkit.FailpointSchedule;
+import java.util.HashMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -104,6 +106,9 @@ class StandbyTutorialIT {
                         Path.of(Etcd.binary("etcd")).getParent(),
                         System.getenv("PATH"),
                         Programs.require("haproxy").getParent());
+        // The takeover is so slow that the standby refuses a keep-alive of Patroni.
+        var environment = new HashMap<>(FailpointSchedule.environment("standby-after-fence=sleep(6000)"));
+        environment.putAll(Map.of("PATH", path, "ETCDCTL_COMMAND_TIMEOUT", "2m"));
         var blocks = Pattern.compile("(?s)```sh\n(.*?)```")
                 .matcher(section)
                 .results()
@@ -112,7 +117,7 @@ class StandbyTutorialIT {
         for (var block : blocks) {
             var result = ExternalCommand.run(
                     List.of("sh", "-ec", "cd " + directory + "\n" + block.group(1)),
-                    Map.of("PATH", path, "ETCDCTL_COMMAND_TIMEOUT", "2m"),
+                    environment,
                     "");
             assertEquals(0, result.exitCode(), block.group(1) + result.all());
             System.err.println(result.out());
