@@ -188,7 +188,7 @@ class DoctorTest {
         var table = Files.readString(Path.of("../docs/operations/troubleshooting.md"))
                 .split("\n## ", -1)[1];
         assertEquals(checks, find("(?m)(?<=^\\| |`, )`([a-z-]+)`", table));
-        checks.removeIf(check -> check.startsWith("standby-")); // these need a second cluster
+        checks.removeIf(check -> check.startsWith("standby-")); // the tests of the standby cover these
         assertEquals(
                 checks,
                 find(

@@ -27,6 +27,9 @@ final class LocalMember {
     final Environment environment;
     final SourceChecks checks;
 
+    /** Held while a task copies the users, so that the member stores only one snapshot of the source at a time. */
+    final Object usersLock = new Object();
+
     private volatile boolean closed;
 
     LocalMember(OpenedMember opened, StandbySettings settings, Environment environment) {

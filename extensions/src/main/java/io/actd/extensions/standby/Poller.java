@@ -61,17 +61,24 @@ record Poller(LocalMember member, SourceClient source, UpdateProposer proposer) 
      * @param ifUnknown whether to copy them from etcd 3.4, which cannot tell whether they have changed
      */
     void copyUsers(boolean ifUnknown) throws IOException {
+        if (!usersHaveChanged(ifUnknown)) return;
+        synchronized (member.usersLock) {
+            if (!usersHaveChanged(ifUnknown)) return;
+            source.header(member);
+            try (var snapshot = SourceSnapshot.download(member, source, this::report)) {
+                proposer.commit(snapshot.users());
+            }
+        }
+    }
+
+    private boolean usersHaveChanged(boolean ifUnknown) {
         try {
             var own = member.api.state().auth();
             var status = source.client().call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-            if (status.getEnabled() == own.enabled() && status.getAuthRevision() == own.revision()) return;
+            return status.getEnabled() != own.enabled() || status.getAuthRevision() != own.revision();
         } catch (RpcException e) {
             if (e.code() != RpcException.UNIMPLEMENTED) throw e;
-            if (!ifUnknown) return;
-        }
-        source.header(member);
-        try (var snapshot = SourceSnapshot.download(member, source, this::report)) {
-            proposer.commit(snapshot.users());
+            return ifUnknown;
         }
     }
 

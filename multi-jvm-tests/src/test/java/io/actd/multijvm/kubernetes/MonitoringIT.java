@@ -80,7 +80,7 @@ class MonitoringIT {
                         .replaceAll(" > 0$", ""))
                 // These series end soon after the last request.
                 .map(query -> query.matches("actd_(client|slowest)_.*") ? query + "[1h]" : query)
-                // Only a standby has these series.
+                // Only a standby has these series, so StandbyIT checks them.
                 .filter(query -> !query.startsWith("actd_standby_"))
                 // This metric has no series until there is an alarm.
                 .map(query -> query.contains("server_alarms") ? query + " or vector(0)" : query)

@@ -1,5 +1,6 @@
 package io.actd.multijvm.standby;
 
+import io.actd.multijvm.server.Members;
 import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -85,6 +86,7 @@ class StandbyFaultsIT extends StandbyTestBase {
         assertContains(reason, awaitPhase(Phase.STOPPED).getState().getProblem());
         assertEquals(before, Contents.of(standby.member(0)));
         fails("its phase is stopped", () -> change(standby.member(0), Action.PROMOTE));
+        fails("standby-stopped", actdctl(standby.member(0), "doctor"));
         succeeds(actdctl(standby.member(0), "standby reseed"));
         awaitPhase(Phase.FOLLOWING);
     }
@@ -139,6 +141,18 @@ class StandbyFaultsIT extends StandbyTestBase {
                 assertEquals(19_999, copy.all(compacted).getCount());
             }
         }
+    }
+
+    @Test
+    void sourceIsDownAtTheFirstStart_standbyWaitsAndSaysSo() {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        etcd.put("a", "1");
+        etcd.kill9();
+        standby = Members.start(servers, configureStandby(1, Map.of()));
+        awaitStatus("the problem", status -> !status.getState().getProblem().isEmpty());
+        fails("standby-seeding", actdctl(standby.member(0), "doctor"));
+        etcd.restart();
+        awaitEqualContents();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.actd.multijvm.standby;
 
+import java.util.regex.Pattern;
+import java.nio.file.Path;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -49,11 +51,11 @@ class StandbyIT extends StandbyTestBase {
                 var leaves = renewals.scheduleWithFixedDelay(() -> old.keepAliveOnce(2), 0, 200, TimeUnit.MILLISECONDS);
                 fails("write to its source " + urls(source), () -> client.put("a", "b"));
                 fails("is a standby", etcdctl(actd, "lease keep-alive --once 1"));
+                assertContains("\"grpc_code\":9", succeeds("curl -s -d {\"ID\":1} " + urls(standby) + "/v3/lease/keepalive"));
                 awaitEqualContents();
                 awaitStatus("equal hashes", status -> status.getState().getVerifiedRevision() > 0);
                 assertContains("Lag:      0 revisions", succeeds(actdctl(actd, "standby status")));
-                assertContains(
-                        "actd_standby_phase{phase=\"following\"} 1", succeeds("curl -s " + urls(standby) + "/metrics"));
+                assertMetricsOfTheAlertsExist();
                 assertContains("dry run", succeeds(actdctl(actd, "standby promote --dry-run")));
                 old.put("a", "last");
 
@@ -82,6 +84,17 @@ class StandbyIT extends StandbyTestBase {
             actd.restart().put("a", "after a restart with the old flag");
             awaitPhase(Phase.FINISHED);
         }
+    }
+
+    private void assertMetricsOfTheAlertsExist() throws IOException {
+        var metrics = succeeds("curl -s " + urls(standby) + "/metrics");
+        assertContains("actd_standby_phase{phase=\"following\"} 1", metrics);
+        var names = Pattern.compile("actd_standby_\\w+")
+                .matcher(Files.readString(Path.of("../deploy/helm/actd/monitoring/alerts.yaml")))
+                .results()
+                .toList();
+        assertFalse(names.isEmpty());
+        names.forEach(name -> assertContains("# TYPE " + name.group() + " gauge", metrics));
     }
 
     @Test
