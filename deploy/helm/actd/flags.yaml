@@ -151,6 +151,7 @@ raft-read-timeout: duration
 raft-write-timeout: duration
 replace-lost-disks: bool
 replica-grace-period: duration
+root-password-file: string
 self-signed-cert-validity: uint
 service-prefix: string
 snapshot-catchup-entries: uint

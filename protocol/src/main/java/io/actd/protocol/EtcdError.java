@@ -155,6 +155,9 @@ public enum EtcdError {
     MEMBER_DRAINED(143, 9, "actd: a member of this name was drained"),
     TOO_MANY_MEMBERS(144, 9, "actd: the cluster has the maximum number of members"),
 
+    // required authentication, only in actd
+    AUTH_REQUIRED(190, 9, "actd: a member with --root-password-file serves only while authentication is enabled"),
+
     // standby clusters, only in actd
     STANDBY_READ_ONLY(180, 9, "actd: this cluster is a standby, and accepts no writes"),
     STANDBY_BEHIND(181, 14, "actd: this standby may lack changes of its source"),

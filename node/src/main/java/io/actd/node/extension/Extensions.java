@@ -11,6 +11,7 @@ import io.actd.extensions.plainhttp.PlainHttpExtension;
 import io.actd.extensions.quota.QuotaExtension;
 import io.actd.extensions.registry.RegistryExtension;
 import io.actd.extensions.requestid.RequestIdExtension;
+import io.actd.extensions.rootuser.RootUserExtension;
 import io.actd.extensions.standby.StandbyExtension;
 import io.actd.extensions.timeline.TimelineExtension;
 import io.actd.extensions.timetravel.TimeTravelExtension;
@@ -31,6 +32,7 @@ public final class Extensions {
             // These observe the member and its calls.
             new TimelineExtension(),
             new AuditExtension(),
+            new RootUserExtension(),
 
             // These only serve clients.
             new BackupExtension(),

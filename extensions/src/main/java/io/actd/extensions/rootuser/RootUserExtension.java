@@ -1,0 +1,120 @@
+package io.actd.extensions.rootuser;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Throwables;
+import com.google.protobuf.Message;
+import io.actd.extensions.Extension;
+import io.actd.extensions.Flags;
+import io.actd.extensions.MemberSetup;
+import io.actd.extensions.OpenedMember;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.AuthDisableRequest;
+import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserChangePasswordRequest;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.requests.Call;
+import io.actd.requests.CallListener;
+import io.actd.requests.RpcException;
+import io.actd.requests.RpcMethod;
+import io.actd.requests.auth.HashPassword;
+import io.actd.statemachine.auth.AuthCommand;
+import io.actd.statemachine.auth.AuthState;
+import io.actd.statemachine.auth.UserCommands;
+import io.actd.statemachine.operation.Operation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * With {@code --root-password-file}, enables authentication before the member opens its client ports, and refuses
+ * clients while it is off.
+ */
+public final class RootUserExtension implements Extension, CallListener {
+    private static final Logger log = LoggerFactory.getLogger(RootUserExtension.class);
+    private static final String FLAG = "root-password-file";
+
+    /** An attempt fails during an election, or if another member has just added the user. */
+    private static final int ATTEMPTS = 5;
+
+    @Override
+    public void validate(Flags flags) {
+        flags.optional(FLAG).ifPresent(RootUserExtension::readPassword);
+    }
+
+    @Override
+    public void setUp(MemberSetup setup) {
+        var flags = setup.flags();
+        if (flags.optional(FLAG).isEmpty()) return;
+        setup.addCallListener(this);
+        boolean copiesUsers = flags.isDeclared("standby-of") && !flags.isDefault("standby-of");
+        if (!copiesUsers) setup.onServing(member -> enableIfOff(member, readPassword(flags.text(FLAG))));
+    }
+
+    /** Authentication is off only on a standby, or if it was disabled through a member without the flag. */
+    @Override
+    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+        boolean isRefused = AuthState.of(call.state()).enabled()
+                ? call.operation().request() instanceof AuthDisableRequest
+                : call.policy().priority() != Operation.Priority.STATUS;
+        if (isRefused) throw new RpcException(EtcdError.AUTH_REQUIRED);
+        return null;
+    }
+
+    private static String readPassword(String file) {
+        try {
+            var password = CharMatcher.anyOf("\r\n").trimTrailingFrom(Files.readString(Path.of(file)));
+            checkArgument(!password.isEmpty(), "--%s names an empty file", FLAG);
+            return password;
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read --" + FLAG + ": " + e, e);
+        }
+    }
+
+    private static void enableIfOff(OpenedMember member, String password) throws IOException {
+        for (int attempt = 1; !member.api().state().auth().enabled(); attempt++) {
+            try {
+                enable(member, password);
+                log.info("authentication is enabled, and root has the password from --{}", FLAG);
+            } catch (CompletionException e) {
+                if (attempt < ATTEMPTS) continue;
+                throw new IOException(
+                        "cannot enable authentication: "
+                                + Throwables.getRootCause(e).getMessage(),
+                        e);
+            }
+        }
+    }
+
+    /** Replaces the password of an existing root, because anybody may have set it while authentication was off. */
+    private static void enable(OpenedMember member, String password) {
+        var root = AuthState.ROOT;
+        if (member.api().state().auth().user(root) == null) {
+            var add = AuthUserAddRequest.newBuilder().setName(root).setPassword(password);
+            call(member, HashPassword.userAdd(add.build()));
+        } else {
+            var change =
+                    AuthUserChangePasswordRequest.newBuilder().setName(root).setPassword(password);
+            call(member, HashPassword.changePassword(change.build()));
+        }
+        var grant = AuthUserGrantRoleRequest.newBuilder().setUser(root).setRole(root);
+        call(member, new UserCommands.GrantRole(grant.build()));
+        call(member, new AuthCommand.Enable(AuthEnableRequest.getDefaultInstance()));
+    }
+
+    /** The timeout is for a member that stops meanwhile. */
+    private static void call(OpenedMember member, Operation operation) {
+        member.processor()
+                .call(operation, 0, Message.class)
+                .orTimeout(30, TimeUnit.SECONDS)
+                .join();
+    }
+}

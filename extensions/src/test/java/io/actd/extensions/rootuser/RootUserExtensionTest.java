@@ -1,0 +1,82 @@
+package io.actd.extensions.rootuser;
+
+import static io.actd.grpc.TestServer.errorOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import io.actd.extensions.ExtensionServer;
+import io.actd.grpc.TestServer;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.AuthDisableRequest;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthUserListRequest;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.statemachine.auth.AuthCommand;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RootUserExtensionTest {
+    private static final AuthUserListRequest LIST = AuthUserListRequest.getDefaultInstance();
+    private static final AuthDisableRequest DISABLE = AuthDisableRequest.getDefaultInstance();
+    private static final String REFUSAL = "FAILED_PRECONDITION " + EtcdError.AUTH_REQUIRED.text();
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void newMember_requiresThePasswordAndKeepsIt() throws Exception {
+        try (var server = start("first\n")) {
+            var stranger = AuthGrpc.newBlockingStub(server.channel());
+            assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", errorOf(() -> stranger.userList(LIST)));
+            assertEquals(REFUSAL, errorOf(() -> logIn(server, "first").authDisable(DISABLE)));
+        }
+        try (var server = start("second")) {
+            assertEquals(List.of("root"), logIn(server, "first").userList(LIST).getUsersList());
+        }
+    }
+
+    @Test
+    void authenticationIsDisabledElsewhere_refusesClientsUntilARestartEnablesIt() throws Exception {
+        try (var server = start("first")) {
+            server.processor()
+                    .call(new AuthCommand.Disable(DISABLE), 0, Message.class)
+                    .join();
+            assertEquals(REFUSAL, errorOf(() -> AuthGrpc.newBlockingStub(server.channel())
+                    .userList(LIST)));
+        }
+        try (var server = start("second")) {
+            assertEquals(List.of("root"), logIn(server, "second").userList(LIST).getUsersList());
+        }
+    }
+
+    @Test
+    void emptyPassword_failsTheStart() {
+        var failure = assertThrows(IllegalArgumentException.class, () -> start("\n"));
+        assertTrue(failure.getMessage().contains("empty file"), failure::getMessage);
+    }
+
+    private TestServer start(String password) throws Exception {
+        var file = Files.writeString(dir.resolve("password"), password);
+        var flags = Map.of("root-password-file", file.toString());
+        return ExtensionServer.start(dir, new TestServer.Options(), flags, new RootUserExtension());
+    }
+
+    private static AuthGrpc.AuthBlockingStub logIn(TestServer server, String password) {
+        var auth = AuthGrpc.newBlockingStub(server.channel());
+        var login = auth.authenticate(AuthenticateRequest.newBuilder()
+                .setName("root")
+                .setPassword(password)
+                .build());
+        var metadata = new Metadata();
+        metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), login.getToken());
+        return auth.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata));
+    }
+}
