@@ -88,7 +88,7 @@ peerSecret:
   existingSecret: ""
 
 auth:
-  # Creates the user root and enables authentication.
+  # The members create the user root, and never serve without authentication.
   enabled: false
   # A Secret with root's password under the key "password". Empty: generated once. Set it if you deploy with helm template.
   existingSecret: ""

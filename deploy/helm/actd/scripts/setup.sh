@@ -1,17 +1,9 @@
-# Enables authentication if there is a password, and passes the arguments to "cluster set". Safe to repeat after any step.
+# Checks the password if there is one, and passes the arguments to "cluster set".
 set -eu
 if [ -n "${ETCDCTL_USER-}" ]; then
     case $ETCDCTL_PASSWORD in
     "" | *[[:cntrl:]]*) echo "root's password is empty or has a control character, such as a final newline" >&2; exit 1 ;;
     esac
-    status=$(actdctl auth status)
-    case $status in
-    *"Status: true"*) echo "Authentication is enabled already" ;;
-    *)
-        printf '%s\n' "$ETCDCTL_PASSWORD" | actdctl user add root --interactive=false ||
-            printf '%s\n' "$ETCDCTL_PASSWORD" | actdctl user passwd root --interactive=false
-        actdctl auth enable
-        ;;
-    esac
+    actdctl auth status | grep 'Status: true' || { echo "no member has enabled authentication yet" >&2; exit 1; }
 fi
 actdctl cluster set "$@"

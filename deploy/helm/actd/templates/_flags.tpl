@@ -31,6 +31,9 @@ listen-metrics-urls: http://0.0.0.0:2381
 advertise-client-urls: {{ include "actd.clientUrl" (list . "$(POD_NAME)") }}
 initial-advertise-peer-urls: {{ include "actd.peerUrl" (list . "$(POD_NAME)") }}
 peer-secret-file: /etc/actd/peer-secret/secret
+{{- if .Values.auth.enabled }}
+root-password-file: /etc/actd/root/password
+{{- end }}
 {{- if include "actd.tlsSecret" (list . "peer") }}
 peer-cert-file: /etc/actd/peer-tls/tls.crt
 peer-key-file: /etc/actd/peer-tls/tls.key

@@ -101,6 +101,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: peer-secret, mountPath: /etc/actd/peer-secret, readOnly: true}
+            {{- if .Values.auth.enabled }}
+            - {name: root-password, mountPath: /etc/actd/root, readOnly: true}
+            {{- end }}
             {{- if $peerTls }}
             - {name: peer-tls, mountPath: /etc/actd/peer-tls, readOnly: true}
             {{- end }}
@@ -109,6 +112,9 @@ spec:
         {{- include "actd.extraContainers" (list . .Values.sidecars) | nindent 8 }}
       volumes:
         - {name: peer-secret, secret: {secretName: {{ .Values.peerSecret.existingSecret | default (print $name "-peer") | quote }}}}
+        {{- if .Values.auth.enabled }}
+        - {name: root-password, secret: {secretName: {{ include "actd.rootSecret" . | quote }}}}
+        {{- end }}
         {{- if $peerTls }}
         - {name: peer-tls, secret: {secretName: {{ quote $peerTls }}}}
         {{- end }}

@@ -41,25 +41,26 @@ metadata:
   {{- include "actd.metadata" (list . "setup") | nindent 2 }}
   {{- include "actd.jobOwner" . | nindent 2 }}
 spec:
-  # Giving up would leave a cluster that starts late without authentication.
+  # Giving up would leave a cluster that starts late with its old settings.
   backoffLimit: 2147483647
   template: {{- $pod | nindent 4 }}
 {{- $name := include "actd.fullname" . }}
 {{- $pods := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
-{{- $voters := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "data" "ETCD_VOTERS" 0 | int }}
-{{- if lt (int .Values.replicaCount) (min $pods $voters) }}
+{{- if lt (int .Values.replicaCount) $pods }}
+{{- $arguments := list (toString .Values.membership.voters) }}
+{{- range untilStep (int .Values.replicaCount) $pods 1 }}{{ $arguments = printf "%s-%d" $name . | append $arguments }}{{ end }}
 ---
-# Fewer pods remain than there are voters now. If this hook fails, Helm stops no pod.
+# No pod may have a vote when it is removed. If this hook fails, Helm stops no pod.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}-lower-voters
+  name: {{ $name }}-move-votes
   {{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
   {{- include "actd.metadata" (list . "setup" (dict "annotations" $hook)) | nindent 2 }}
   {{- include "actd.jobOwner" . | nindent 2 }}
 spec:
   # Less than Helm's default timeout, so that the Job does not act after the upgrade has failed.
   activeDeadlineSeconds: 240
-  template: {{- include "actd.setupPod" (list . "scripts/lower-voters.sh" (list (toString .Values.membership.voters))) | nindent 4 }}
+  template: {{- include "actd.setupPod" (list . "scripts/move-votes.sh" $arguments) | nindent 4 }}
 {{- end }}
 {{- end }}

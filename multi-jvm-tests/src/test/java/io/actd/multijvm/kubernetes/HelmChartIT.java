@@ -248,13 +248,14 @@ class HelmChartIT {
     }
 
     @Test
-    void fewerPodsThanCurrentVoters_lowersTheVotersInAHook() {
+    void fewerPods_movesTheirVotesInAHook() {
         var release = new Release(api, "voters");
         release.upgrade("--set=replicaCount=7,membership.voters=5");
-        var enough = output(release.tryUpgrade("--dry-run=server", "--set=replicaCount=5,membership.voters=3"));
+        var enough = output(release.tryUpgrade("--dry-run=server", "--set=replicaCount=7,membership.voters=3"));
         assertFalse(enough.contains("helm.sh/hook"), enough);
         var fewer = output(release.tryUpgrade("--dry-run=server", "--set=replicaCount=3,membership.voters=3"));
         assertContains("helm.sh/hook: pre-upgrade", fewer);
+        assertContains("args: - \"3\" - actd-3 - actd-4 - actd-5 - actd-6 env:", fewer.replaceAll("\\s+", " "));
     }
 
     @Test
@@ -284,27 +285,6 @@ class HelmChartIT {
         assertEquals("/readyz", backup.at("/readinessProbe/httpGet/path").asText());
         assertContains("--follow-restore", backup.path("args").toString());
         assertContains("--keep-retrying", backup.path("args").toString());
-    }
-
-    @Test
-    void setupScript_finishesAnInterruptedRunAndCanBeRepeated() {
-        var config = servers.configure(ServerUnderTest.ACTD, "--bcrypt-cost=4");
-        try (var member = servers.launch(config).awaitReady()) {
-            var environment = Map.of(
-                    "PATH",
-                    Path.of("../bin").toAbsolutePath() + ":" + System.getenv("PATH"),
-                    "ETCDCTL_ENDPOINTS",
-                    member.config().clientUrl(),
-                    "ETCDCTL_USER",
-                    "root",
-                    "ETCDCTL_PASSWORD",
-                    "secret");
-            output(ExternalCommand.run(List.of("../bin/actdctl", "user", "add", "root:other"), environment, ""));
-            // This member has no managed membership, so there is nothing to set.
-            var setup = List.of("sh", CHART.resolve("scripts/setup.sh").toString(), "--help");
-            assertContains("Authentication Enabled", output(ExternalCommand.run(setup, environment, "")));
-            assertContains("enabled already", output(ExternalCommand.run(setup, environment, "")));
-        }
     }
 
     private static void assertFails(String message, ExternalCommand.Result result) {

@@ -1,0 +1,74 @@
+package io.actd.multijvm.kubernetes;
+
+import static io.actd.multijvm.kubernetes.Tools.CHART;
+import static io.actd.multijvm.kubernetes.Tools.output;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.ExternalCommand;
+import io.actd.testkit.MemberFlags;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The scripts of the chart's Jobs, on processes that have the chart's flags for membership and authentication. */
+@Tag("rotating")
+class ChartScriptsIT {
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    private Members<ServerProcess> cluster;
+
+    @Test
+    void fiveNewMembers_requireAuthenticationAndLeaveTheVotesToTheFirstThree() throws IOException {
+        var configs = servers.configureCluster(ServerUnderTest.ACTD, 5);
+        var directory = servers.newDirectory();
+        var flags = new ArrayList<>(MemberFlags.managed(
+                configs.stream().map(ServerConfig::name).toList(),
+                configs.stream().map(ServerConfig::peerUrl).toList(),
+                directory));
+        flags.add("--bcrypt-cost=4");
+        flags.add("--root-password-file=" + Files.writeString(directory.resolve("password"), "secret"));
+        cluster = Members.start(
+                servers,
+                configs.stream()
+                        .map(config -> config.in("", config.name(), flags.toArray(String[]::new)))
+                        .toList());
+        for (var member : cluster.members()) {
+            var refusal = assertThrows(StatusRuntimeException.class, () -> member.put("a", "1"));
+            assertTrue(refusal.getMessage().contains("user name is empty"), refusal::getMessage);
+        }
+        run("sh " + CHART.resolve("scripts/setup.sh") + " --voters=5");
+
+        run("actdctl move-leader m5");
+        run("sh " + CHART.resolve("scripts/move-votes.sh") + " 3 m4 m5");
+        assertEquals("m1 m2 m3", run("actdctl member list | grep false$ | cut -d , -f 3 | sort | xargs"));
+
+        cluster.member(4).kill9();
+        cluster.member(4).restart();
+        assertEquals("5", run("actdctl member list | grep -c started"));
+    }
+
+    private String run(String script) {
+        var environment = Map.of(
+                "PATH", Path.of("../bin").toAbsolutePath() + ":" + System.getenv("PATH"),
+                "ETCDCTL_ENDPOINTS", cluster.endpoints(),
+                "ETCDCTL_COMMAND_TIMEOUT", "2m",
+                "ETCDCTL_USER", "root",
+                "ETCDCTL_PASSWORD", "secret");
+        return output(ExternalCommand.run(List.of("sh", "-c", script), environment, "")).strip();
+    }
+}
