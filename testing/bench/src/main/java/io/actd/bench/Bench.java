@@ -153,9 +153,9 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--memory",
             paramLabel = "MINUTES",
-            description = "instead run three members of actd in cgroups under steady load"
-                    + " (needs root); fails if one exits or its memory still grows at the"
-                    + " end. Warm-up takes up to an hour, so use 120")
+            description = "instead run three members of actd and a standby in cgroups under the load of --large"
+                    + " (needs root); fails if a request fails, the leader changes, or memory, disk space, files or"
+                    + " threads still grow at the end. Warm-up takes up to an hour, so use 120")
     private Optional<Integer> memoryMinutes = Optional.empty();
 
     @Option(
@@ -181,12 +181,12 @@ public final class Bench implements Callable<Integer> {
                     + " restore; fails if a hash differs or a request fails")
     private Optional<StoreSize> large = Optional.empty();
 
-    @Option(names = "--rate", description = "with --large: updates per second (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rate", description = "with --large or --memory: updates per second (default: ${DEFAULT-VALUE})")
     private int rate = 200;
 
     @Option(
             names = "--compaction-seconds",
-            description = "with --large: the time between two compactions (default: ${DEFAULT-VALUE})")
+            description = "with --large or --memory: the time between two compactions (default: ${DEFAULT-VALUE})")
     private int compactionSeconds = 300;
 
     @Option(names = "--dir", description = "where the members' data and logs are kept (default: ${DEFAULT-VALUE})")
@@ -222,9 +222,9 @@ public final class Bench implements Callable<Integer> {
             return 0;
         }
         if (memoryMinutes.isPresent()) {
-            return new MemoryBenchmark(memoryMinutes.get(), limitMib.orElse(384), out).run(actd, flags, workDir)
-                    ? 0
-                    : 1;
+            var benchmark = new MemoryBenchmark(
+                    memoryMinutes.get(), limitMib.orElse(384), rate, Duration.ofSeconds(compactionSeconds), out);
+            return benchmark.run(actd, flags, workDir) ? 0 : 1;
         }
         ServerUnderTest.Starter startActd =
                 size -> new ServerUnderTest("actd", size, usesTls(), workDir).start(actd, flags);
@@ -232,7 +232,7 @@ public final class Bench implements Callable<Integer> {
                 size -> new ServerUnderTest(other(), size, usesTls(), workDir).start(baseline.orElse(etcd), List.of());
         if (kubernetes || start || restart || fairness) KubernetesBenchmark.buildGenerator();
         boolean hasSection = baseline.isEmpty() && flags.isEmpty() && !tls && (members == 1 || members == 3);
-        var results = new ResultsFile(Path.of(""), hasSection && standby.isEmpty() && !noWrite);
+        var results = new ResultsFile(Path.of(""), hasSection && !noWrite);
         if (fairness) {
             compareFairness(startActd, startEtcd, results);
         } else if (managed) {

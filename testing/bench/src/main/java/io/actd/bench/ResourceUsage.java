@@ -52,6 +52,20 @@ final class ResourceUsage {
         return largestMib("RssAnon:");
     }
 
+    /** The number of threads of the member that has the most. */
+    long threads() throws IOException {
+        return largest("status", "Threads:");
+    }
+
+    /** The number of file descriptors of all members. */
+    long openFiles() throws IOException {
+        long count = 0;
+        for (var process : processes) {
+            count += MoreFiles.listFiles(process.resolve("fd")).size();
+        }
+        return count;
+    }
+
     /** The most bytes that a member has caused to be written to the disk since its start. */
     long writtenBytes() throws IOException {
         return largest("io", "write_bytes:");

@@ -15,6 +15,7 @@ import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.StandbyStatus;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
@@ -298,14 +299,15 @@ final class ServerUnderTest implements AutoCloseable {
     /** Whether a standby has its first copy, and has verified it. */
     private static boolean follows(int port) {
         try {
-            return call(port, ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance())
-                            .getStandby()
-                            .getState()
-                            .getVerifiedRevision()
-                    > 0;
+            return standbyStatus(port).getState().getVerifiedRevision() > 0;
         } catch (StatusRuntimeException notYet) {
             return false;
         }
+    }
+
+    static StandbyStatus standbyStatus(int port) {
+        return call(port, ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance())
+                .getStandby();
     }
 
     private static boolean acceptsPut(int port) {
@@ -323,6 +325,11 @@ final class ServerUnderTest implements AutoCloseable {
 
     String url(int clientPort) {
         return (tls ? "https" : "http") + "://127.0.0.1:" + clientPort;
+    }
+
+    /** The client URLs of all members, separated by commas. */
+    String urls() {
+        return clientPorts.stream().map(this::url).collect(Collectors.joining(","));
     }
 
     /** Opens a connection, which the caller must shut down. */

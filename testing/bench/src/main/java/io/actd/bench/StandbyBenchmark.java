@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
  * How fast a standby follows etcd, and for how long its takeover pauses the writes.
@@ -69,7 +68,7 @@ record StandbyBenchmark(String actd, String etcd, int members, Path workDir) {
                 var target = startEtcd(members)) {
             long empty = revision(target);
             var mirror = Commands.start(
-                    etcd + "ctl", "--endpoints=" + urls(source), "make-mirror", target.url(target.leaderPort()));
+                    etcd + "ctl", "--endpoints=" + source.urls(), "make-mirror", target.url(target.leaderPort()));
             try {
                 awaitRevision(target, empty + 1);
                 long first = revision(target);
@@ -157,13 +156,7 @@ record StandbyBenchmark(String actd, String etcd, int members, Path workDir) {
 
     private ServerUnderTest startStandby(ServerUnderTest source) throws IOException, InterruptedException {
         return new ServerUnderTest("standby", members, false, workDir)
-                .start(actd, List.of("--standby-of=" + urls(source)));
-    }
-
-    private static String urls(ServerUnderTest cluster) {
-        return cluster.ports(ServerUnderTest.Members.ALL).stream()
-                .map(cluster::url)
-                .collect(Collectors.joining(","));
+                .start(actd, List.of("--standby-of=" + source.urls()));
     }
 
     private static long awaitCopy(ServerUnderTest source, ServerUnderTest standby) {
