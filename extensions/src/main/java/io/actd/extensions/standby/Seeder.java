@@ -47,7 +47,8 @@ final class Seeder {
         long clusterId = source.header(member).getClusterId();
         StandbyException.throwIf(
                 clusterId == member.api.clusterId(),
-                "the source has the ID of this cluster: check --standby-of and --initial-cluster-token");
+                "the source has the ID of this cluster: check --standby-of, or start with empty data directories"
+ + " and another --initial-cluster-token");
         member.checks.beforeSeeding(source, member.store().space().sizeInUseBytes());
         member.checks.requireRoom(member.api.state(), member.opened.config().maxRequestBytes());
         log.info("copying a snapshot of {}", source.endpoint(), TerminalText.SHOWN);

@@ -1,5 +1,7 @@
 package io.actd.extensions.standby;
 
+import java.util.stream.Stream;
+import java.util.Map;
 import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
@@ -53,6 +55,19 @@ public final class StandbyExtension implements Extension, StateExtension {
     @Override
     public List<ApplyStep> applySteps() {
         return List.of(new ReadOnlyStep());
+    }
+
+    /**
+     * Gives a single member with the default peer URL a token of its own. It would otherwise get the cluster ID of a
+     * source with the same defaults, and Patroni rejects a lower term under the same ID.
+     */
+    @Override
+    public Map<String, String> defaults(Flags flags) {
+        boolean isNeeded = !flags.isDefault("standby-of")
+                && Stream.of("initial-cluster-token", "initial-advertise-peer-urls", "voters")
+                        .filter(flags::isDeclared)
+                        .allMatch(flags::isDefault);
+        return isNeeded ? Map.of("initial-cluster-token", "standby-of-" + flags.text("standby-of")) : Map.of();
     }
 
     @Override

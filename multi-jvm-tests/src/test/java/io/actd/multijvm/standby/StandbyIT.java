@@ -166,6 +166,14 @@ class StandbyIT extends StandbyTestBase {
 
     @Test
     @Tag("rotating")
+    void bothSidesHaveTheDefaultPeerUrl_standbyFollows() {
+        String[] flags = {"--name=default", "--initial-advertise-peer-urls=http://localhost:2380", "--initial-cluster=default=http://localhost:2380"};
+        startSource(ServerUnderTest.ETCD, 1, flags).put("a", "1");
+        assertEquals("1", startStandby(1, flags).get("a"));
+    }
+
+    @Test
+    @Tag("rotating")
     void standbyOfActd_takesOverAndHandsBack() {
         var first = startSource(ServerUnderTest.ACTD, 1);
         first.put("a", "1");
