@@ -136,12 +136,16 @@ final class FailureReport {
     }
 
     private String cell(Fault fault, Measure measure, ToDoubleFunction<Outcome> figure) {
-        double our = ours.get(fault).stream().mapToDouble(figure).average().orElse(Double.NaN);
-        double their = theirs.get(fault).stream().mapToDouble(figure).average().orElse(Double.NaN);
+        double our = median(ours.get(fault), figure);
+        double their = median(theirs.get(fault), figure);
         return format(our)
                 + SEPARATOR
                 + format(their)
                 + (our > their * measure.factor + measure.allowance ? WORSE : "");
+    }
+
+    private static double median(List<Outcome> rounds, ToDoubleFunction<Outcome> figure) {
+        return rounds.isEmpty() ? Double.NaN : figure.applyAsDouble(Table.median(rounds, figure));
     }
 
     /** Reads the figures from the tables, because the published ones may have rows of earlier runs. */

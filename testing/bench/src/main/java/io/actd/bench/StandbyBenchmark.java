@@ -1,5 +1,6 @@
 package io.actd.bench;
 
+import java.util.Locale;
 import static io.actd.bench.Comparison.number;
 
 import io.actd.protocol.api.KVGrpc;
@@ -110,7 +111,7 @@ record StandbyBenchmark(String actd, String etcd, int members, Path workDir) {
                             size.title(),
                             number(1000 * takeover),
                             number(1000 * offline),
-                            number(takeover / offline),
+                            String.format(Locale.ROOT, "%.3f", takeover / offline),
                             Comparison.dated("standby of " + members)));
         }
     }
