@@ -87,6 +87,7 @@ public final class DamagedStores {
             var after = StoreInspection.of(host, damage);
             stores.put(host, after);
             if (after.equals(before) || !canHeal(stores, after.damaged())) continue;
+            if (!isMajorityLoadable(stores) && !agreeOnMembership(members)) continue;
             damagedRecords.addAll(after.damaged());
             inject(host, damage, stores);
             return true;
@@ -112,6 +113,15 @@ public final class DamagedStores {
             if (loadable.stream().noneMatch(store -> store.covers(key))) return false;
         }
         return isMajorityLoadable(stores) || loadable.stream().anyMatch(store -> store.appliedIndex() == appliedIndex);
+    }
+
+    /** A member without a store cannot apply a membership change, and so cannot campaign, even with the longest log. */
+    private static boolean agreeOnMembership(List<Host> members) {
+        var memberships = members.stream()
+                .map(Host::openedApi)
+                .filter(Objects::nonNull)
+                .map(api -> api.state().membership());
+        return memberships.distinct().count() <= 1;
     }
 
     private static boolean isMajorityLoadable(Map<Host, StoreInspection> stores) {
