@@ -3,6 +3,7 @@ package io.actd.simulation.check;
 import com.google.protobuf.Message;
 import io.actd.extensions.managed.ManagedTable;
 import io.actd.extensions.quota.QuotaTable;
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.read.HistoryReader.Span;
@@ -86,6 +87,8 @@ public final class AppliedStateChecker {
         long from = Math.max(store.compactedRevision(), before == null ? 0 : before.revision()) + 1;
         try {
             checkChanges(host.name(), store, from);
+        } catch (BackendClosedException stopping) {
+            return; // the next process of this host is checked from its oldest revision
         } catch (UncheckedIOException e) {
             // The next step reads them again, or the member replaces its store.
             if (host.mayHaveFailedOnDisk(e.toString()) || e instanceof CorruptStoreException) return;
