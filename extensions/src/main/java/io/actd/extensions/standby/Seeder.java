@@ -48,7 +48,7 @@ final class Seeder {
         StandbyException.throwIf(
                 clusterId == member.api.clusterId(),
                 "the source has the ID of this cluster: check --standby-of, or start with empty data directories"
- + " and another --initial-cluster-token");
+                        + " and another --initial-cluster-token");
         member.checks.beforeSeeding(source, member.store().space().sizeInUseBytes());
         member.checks.requireRoom(member.api.state(), member.opened.config().maxRequestBytes());
         log.info("copying a snapshot of {}", source.endpoint(), TerminalText.SHOWN);

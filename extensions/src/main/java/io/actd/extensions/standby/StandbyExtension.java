@@ -1,7 +1,5 @@
 package io.actd.extensions.standby;
 
-import java.util.stream.Stream;
-import java.util.Map;
 import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
@@ -19,9 +17,11 @@ import io.actd.statemachine.Table;
 import io.actd.statemachine.operation.Command;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the cluster that {@code --standby-of} names, serves StandbyChange, and provides {@link StatusSource}. */

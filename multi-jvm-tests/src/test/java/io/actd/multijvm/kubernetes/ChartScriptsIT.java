@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.ExternalCommand;
 import io.actd.testkit.MemberFlags;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -69,6 +69,7 @@ class ChartScriptsIT {
                 "ETCDCTL_COMMAND_TIMEOUT", "2m",
                 "ETCDCTL_USER", "root",
                 "ETCDCTL_PASSWORD", "secret");
-        return output(ExternalCommand.run(List.of("sh", "-c", script), environment, "")).strip();
+        return output(ExternalCommand.run(List.of("sh", "-c", script), environment, ""))
+                .strip();
     }
 }

@@ -1,7 +1,5 @@
 package io.actd.multijvm.standby;
 
-import java.util.regex.Pattern;
-import java.nio.file.Path;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -16,11 +14,13 @@ import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.testkit.ExternalMember;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +51,8 @@ class StandbyIT extends StandbyTestBase {
                 var leaves = renewals.scheduleWithFixedDelay(() -> old.keepAliveOnce(2), 0, 200, TimeUnit.MILLISECONDS);
                 fails("write to its source " + urls(source), () -> client.put("a", "b"));
                 fails("is a standby", etcdctl(actd, "lease keep-alive --once 1"));
-                assertContains("\"grpc_code\":9", succeeds("curl -s -d {\"ID\":1} " + urls(standby) + "/v3/lease/keepalive"));
+                assertContains(
+                        "\"grpc_code\":9", succeeds("curl -s -d {\"ID\":1} " + urls(standby) + "/v3/lease/keepalive"));
                 awaitEqualContents();
                 awaitStatus("equal hashes", status -> status.getState().getVerifiedRevision() > 0);
                 assertContains("Lag:      0 revisions", succeeds(actdctl(actd, "standby status")));
@@ -167,7 +168,11 @@ class StandbyIT extends StandbyTestBase {
     @Test
     @Tag("rotating")
     void bothSidesHaveTheDefaultPeerUrl_standbyFollows() {
-        String[] flags = {"--name=default", "--initial-advertise-peer-urls=http://localhost:2380", "--initial-cluster=default=http://localhost:2380"};
+        String[] flags = {
+            "--name=default",
+            "--initial-advertise-peer-urls=http://localhost:2380",
+            "--initial-cluster=default=http://localhost:2380"
+        };
         startSource(ServerUnderTest.ETCD, 1, flags).put("a", "1");
         assertEquals("1", startStandby(1, flags).get("a"));
     }

@@ -1,7 +1,5 @@
 package io.actd.multijvm.standby;
 
-import io.actd.persistence.testkit.FailpointSchedule;
-import java.util.HashMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -10,11 +8,13 @@ import com.google.common.collect.Sets;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.kubernetes.KubeApiServer;
 import io.actd.multijvm.server.ExternalCommand;
+import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,9 +116,7 @@ class StandbyTutorialIT {
         assertFalse(blocks.isEmpty());
         for (var block : blocks) {
             var result = ExternalCommand.run(
-                    List.of("sh", "-ec", "cd " + directory + "\n" + block.group(1)),
-                    environment,
-                    "");
+                    List.of("sh", "-ec", "cd " + directory + "\n" + block.group(1)), environment, "");
             assertEquals(0, result.exitCode(), block.group(1) + result.all());
             System.err.println(result.out());
         }

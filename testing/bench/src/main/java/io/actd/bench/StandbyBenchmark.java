@@ -1,6 +1,5 @@
 package io.actd.bench;
 
-import java.util.Locale;
 import static io.actd.bench.Comparison.number;
 
 import io.actd.protocol.api.KVGrpc;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

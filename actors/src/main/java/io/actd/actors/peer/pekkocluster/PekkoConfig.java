@@ -66,7 +66,8 @@ public final class PekkoConfig {
      */
     public static Config attributes(String zone, String release) {
         // Pekko would reject a list if an embedding application runs with -Dpekko.cluster.roles.0.
-        var roles = ConfigFactory.parseMap(zone.isEmpty() ? Map.of() : Map.of("pekko.cluster.roles.0", ZONE_ROLE + zone));
+        var roles =
+                ConfigFactory.parseMap(zone.isEmpty() ? Map.of() : Map.of("pekko.cluster.roles.0", ZONE_ROLE + zone));
         // Pekko rejects a dot in the pre-release part (findings/pekko-version-is-not-semantic.sh).
         var parts = release.replaceFirst("\\+.*", "").split("-", 2);
         var version = parts.length == 1 ? parts[0] : parts[0] + "-" + parts[1].replace('.', '-');
