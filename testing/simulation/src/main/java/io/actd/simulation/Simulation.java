@@ -280,6 +280,10 @@ public final class Simulation {
             if (managed != null) managed.afterStep();
             invariants.afterStep();
             repairs.afterStep();
+            for (var host : hosts) {
+                var api = host.openedApi();
+                if (api != null) stability.onApplied(api.state().appliedTerm());
+            }
             appliedStates.afterStep(); // also in a replay, because its reads may find damage
             if (queue.steps() > MAX_STEPS) reportViolation("LIVELOCK more than " + MAX_STEPS + " steps");
         }

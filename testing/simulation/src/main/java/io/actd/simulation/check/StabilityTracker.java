@@ -8,6 +8,7 @@ public final class StabilityTracker {
     private int activeFaults;
     private long since;
     private long faultFreeSince;
+    private long appliedTerm;
 
     /** Creates a tracker; {@code now} supplies the virtual time in nanoseconds. */
     public StabilityTracker(LongSupplier now) {
@@ -23,6 +24,13 @@ public final class StabilityTracker {
     /** Records a new leader. This ends the stable period, but does not count as a fault. */
     public void onLeaderElected() {
         since = now.getAsLong();
+    }
+
+    /** Records the term of an applied entry. Before its first entry is committed, a leader can renew no lease. */
+    public void onApplied(long term) {
+        if (term <= appliedTerm) return;
+        appliedTerm = term;
+        onLeaderElected();
     }
 
     /** Records the start of a fault that lasts until {@link #onFaultEnded}. */
