@@ -29,7 +29,7 @@ final class ServerLauncher implements AutoCloseable {
     /** This module also loads in Java 17, so that it can explain itself and does not break other tests. */
     static final boolean IS_JVM_SUPPORTED = Runtime.version().feature() >= 21;
 
-    private final List<Path> unpacked = new ArrayList<>();
+    private final List<JarFile> cachedJars = new ArrayList<>();
     private final URLClassLoader classes;
 
     /** @param dir directory for the unpacked jars */
@@ -75,15 +75,26 @@ final class ServerLauncher implements AutoCloseable {
                         .toList();
             }
         }
+        var unpacked = new ArrayList<Path>();
         for (var name : read(BUNDLE + "index").lines().toList()) {
             try (var jar = ServerLauncher.class.getResourceAsStream(BUNDLE + name)) {
                 if (jar == null) throw new IOException("actd-junit5 lacks " + name);
                 var file = dir.resolve(name);
                 Files.copy(jar, file);
                 unpacked.add(file);
+                cachedJars.add(openCached(file));
             }
         }
         return unpacked;
+    }
+
+    /**
+     * Puts a jar into the cache from which the JDK reads resources by their URL. Members that start together would
+     * otherwise open it several times. Only the cached instance can be closed, and Windows cannot delete an open file.
+     */
+    private static JarFile openCached(Path jar) throws IOException {
+        var url = URI.create("jar:" + jar.toUri().toURL() + "!/").toURL();
+        return ((JarURLConnection) url.openConnection()).getJarFile();
     }
 
     private static String read(String resource) throws IOException {
@@ -135,12 +146,7 @@ final class ServerLauncher implements AutoCloseable {
     public void close() {
         try {
             classes.close();
-            // The JDK keeps each jar open from which a resource was read by its URL, and Windows cannot delete it then.
-            for (var jar : unpacked) {
-                var connection = (JarURLConnection)
-                        URI.create("jar:" + jar.toUri().toURL() + "!/").toURL().openConnection();
-                connection.getJarFile().close();
-            }
+            for (var jar : cachedJars) jar.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
