@@ -7,6 +7,7 @@ import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.read.HistoryReader.Span;
+import io.actd.simulation.cluster.CrashInjector.CrashException;
 import io.actd.simulation.cluster.Host;
 import io.actd.statemachine.StateView;
 import java.io.UncheckedIOException;
@@ -87,7 +88,7 @@ public final class AppliedStateChecker {
         long from = Math.max(store.compactedRevision(), before == null ? 0 : before.revision()) + 1;
         try {
             checkChanges(host.name(), store, from);
-        } catch (BackendClosedException stopping) {
+        } catch (BackendClosedException | CrashException stopping) {
             return; // the next process of this host is checked from its oldest revision
         } catch (UncheckedIOException e) {
             // The next step reads them again, or the member replaces its store.

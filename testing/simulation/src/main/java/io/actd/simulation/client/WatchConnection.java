@@ -106,7 +106,8 @@ final class WatchConnection {
                 && failed.is(EtcdError.STORE_CORRUPT)
                 && host.disk().wasCorrupted();
         boolean refused = error instanceof RpcException sentAway
-                && (sentAway.is(EtcdError.MEMBER_CUT_OFF) || sentAway.is(EtcdError.MEMBER_BEHIND));
+                && Stream.of(EtcdError.MEMBER_CUT_OFF, EtcdError.MEMBER_BEHIND, EtcdError.INSTALLING_SNAPSHOT)
+                        .anyMatch(sentAway::is);
         if (learner || damaged || refused || host.mayHaveFailedOnDisk(error.toString())) return;
         client.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (serving.isAlive() && !serving.isPaused()) {

@@ -7,7 +7,7 @@ import java.util.Map;
 /** Crashes the process of one host at a failpoint or at a disk operation. An armed crash survives restarts. */
 public final class CrashInjector {
     /** Unwinds the stack of a process that was killed while its code was running. */
-    static final class CrashException extends RuntimeException {
+    public static final class CrashException extends RuntimeException {
         CrashException(String location) {
             super("the process crashed at " + location);
         }

@@ -303,7 +303,9 @@ public final class Nemesis {
         return true;
     }
 
+    /** The copy of a cluster's only voter is a quorum by itself, so no protocol can keep it from electing itself. */
     private boolean cloneDisk(Host host, Fault fault) {
+        if (DiskCorruptions.knowsTooFewVoters(host)) return false;
         var copy = host.startClone();
         if (copy == null) return false;
         undoAfter(fault, copy::kill);
