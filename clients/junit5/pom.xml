@@ -17,6 +17,8 @@
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
     <!-- Members run until their JVM has run all its tests, and these tests check that nothing is left of them. -->
     <test.reuse.jvms>false</test.reuse.jvms>
+    <!-- A user's JVM verifies classes. That loads the classes which they mention, and this jar omits some libraries. -->
+    <test.startup.args>-XX:+UseTransparentHugePages</test.startup.args>
   </properties>
   <dependencies>
     <dependency>

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 record StandbySettings(
         List<URI> endpoints,
-        TlsOptions tls,
+        @Nullable Path caFile,
+        @Nullable Path certificate,
+        @Nullable Path key,
         String user,
         @Nullable Path passwordFile,
         Duration hashInterval) {
@@ -34,8 +36,9 @@ record StandbySettings(
                 flags.urls("standby-of").stream()
                         .map(url -> RpcClient.endpoint(url.text(), true))
                         .toList(),
-                new TlsOptions(
-                        path(flags, "standby-cacert"), path(flags, "standby-cert"), path(flags, "standby-key"), false),
+                path(flags, "standby-cacert"),
+                path(flags, "standby-cert"),
+                path(flags, "standby-key"),
                 flags.text("standby-user"),
                 path(flags, "standby-password-file"),
                 flags.duration("standby-hash-interval"));
@@ -49,9 +52,7 @@ record StandbySettings(
         checkArgument(
                 endpoints.stream().allMatch(url -> url.getScheme().startsWith("http")),
                 "--standby-of takes only http and https URLs");
-        checkArgument(
-                (tls.certificate() == null) == (tls.key() == null),
-                "--standby-cert and --standby-key must be set together");
+        checkArgument((certificate == null) == (key == null), "--standby-cert and --standby-key must be set together");
         checkArgument(
                 user.isEmpty() == (passwordFile == null),
                 "--standby-user and --standby-password-file must be set together");
@@ -60,6 +61,11 @@ record StandbySettings(
 
     boolean isEnabled() {
         return !endpoints.isEmpty();
+    }
+
+    /** Only a standby may call this, because it loads gRPC's client transport, which actd-junit5 does not contain. */
+    TlsOptions tls() {
+        return new TlsOptions(caFile, certificate, key, false);
     }
 
     /** Returns the URLs of the source, separated by commas. */
@@ -74,7 +80,7 @@ record StandbySettings(
                     ? ""
                     : CharMatcher.anyOf("\r\n").trimTrailingFrom(Files.readString(passwordFile));
             return new RpcClient(
-                    new RpcClient.Settings(List.of(endpoint), tls, Duration.ZERO, TIMEOUT, user, password, ""));
+                    new RpcClient.Settings(List.of(endpoint), tls(), Duration.ZERO, TIMEOUT, user, password, ""));
         } catch (IOException e) {
             throw new StandbyException("cannot read --standby-password-file: " + e);
         }
