@@ -40,7 +40,10 @@ final class NetworkNamespaces implements AutoCloseable {
         return namespaces;
     }
 
-    /** The same server in its own network namespace, connected to the bridge. */
+    /**
+     * The same server in its own network namespace, connected to the bridge. {@code ip netns exec} would also copy the
+     * mounts, so that a parallel test could no longer unmount its {@link PowerLossDisk}.
+     */
     ServerConfig connect(ServerConfig config) {
         int index = indexes.size() + 1;
         indexes.put(config.name(), index);
@@ -53,7 +56,7 @@ final class NetworkNamespaces implements AutoCloseable {
         runOrFail("link set " + vethName(index) + " master " + bridge + " up");
         var at = config.address();
         return config.at(new ServerConfig.Address(subnet + index, at.clientPort(), at.peerPort(), at.peerPort()))
-                .startedBy(List.of("ip", "netns", "exec", namespace));
+                .startedBy(List.of("nsenter", "--net=/run/netns/" + namespace));
     }
 
     void pull(String member) {
