@@ -47,6 +47,7 @@ class GradleIT {
         projects.write(
                 "embedded/build.gradle", documented + """
                 dependencies { implementation('io.actd:actd-node:%s') }
+                dependencies { runtimeOnly('org.apache.pekko:pekko-management-cluster-http_2.13:1.1.1') }
                 application {
                     mainClass = 'Main'
                     applicationDefaultJvmArgs = ['-XX:TieredStopAtLevel=1', '-Doptional.features=true', '-Dport=%d']
