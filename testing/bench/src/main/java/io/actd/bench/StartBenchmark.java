@@ -10,7 +10,7 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
     static final String ORDINARY_LOAD = "240 requests a second";
     static final String WARM_ORDINARY_LOAD = ORDINARY_LOAD + ", warm";
 
-    /** How many periods of the same requests at full speed precede the warm state. */
+    /** How many periods of the same requests at full speed precede the warm state of a JVM. etcd gets one. */
     private static final int WARM_UP_PERIODS = 3;
 
     /** This workload also compacts, so that a fast machine does not reach the quota. */
@@ -100,7 +100,8 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
             run(target, "prepare", seconds);
             run(target, "ordinary", seconds);
             var early = run(target, "ordinary", seconds);
-            for (int i = 0; i < WARM_UP_PERIODS; i++) run(target, WARM_UP, seconds);
+            int periods = target.name.equals("etcd") ? 1 : WARM_UP_PERIODS;
+            for (int i = 0; i < periods; i++) run(target, WARM_UP, seconds);
             run(target, "ordinary", Math.ceilDiv(seconds, 2)); // lets the background work of the warm-up end
             return new Periods(early, run(target, "ordinary", seconds));
         }
