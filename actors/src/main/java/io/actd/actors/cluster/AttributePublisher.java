@@ -64,16 +64,18 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
     private final MemberConfig config;
     private final Runnable onPublished;
     private boolean published;
-    private boolean publishing;
-    private boolean promoting;
-    private int ticksSincePromotion;
 
     private boolean notified;
     private int attempt;
     private int lateAttempts;
-    private int ticksSinceAttempt;
 
     private boolean settingVersion;
+
+    /** Ticks for which the publication in flight is still awaited; 0 if there is none. */
+    private int publishTicksLeft;
+
+    /** Ticks for which the promotion in flight is still awaited; 0 if there is none. */
+    private int promoteTicksLeft;
     /** Ticks since the last leader change. */
     private int ticks;
 
@@ -106,14 +108,14 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
             }
             case Tick tick -> {
                 ticks++;
-                if (publishing && ++ticksSinceAttempt >= TICKS_PER_ELECTION_TIMEOUT) publishing = false;
-                if (promoting && ++ticksSincePromotion >= TICKS_PER_ELECTION_TIMEOUT) promoting = false;
+                if (publishTicksLeft > 0) publishTicksLeft--;
+                if (promoteTicksLeft > 0) promoteTicksLeft--;
                 advance();
                 scheduleTick();
             }
             case Published result -> onPublished(result);
             case Promoted result -> {
-                promoting = false;
+                promoteTicksLeft = 0;
                 if (result.outcome() instanceof Outcome.Success) advance(); // otherwise retried at the next tick
             }
             case VersionSet result -> onVersionSet(result);
@@ -133,11 +135,11 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
 
     private void advance() {
         var status = member.status();
-        if (!published && !publishing && status.hasLeader()) publish();
+        if (!published && publishTicksLeft == 0 && status.hasLeader()) publish();
         if (published && !settingVersion && status.isLeader()) decideVersion();
         if (!published || notified) return;
         if (member.state().members().isAutoPromote(member.memberId())) {
-            if (!promoting && status.hasLeader()) promote();
+            if (promoteTicksLeft == 0 && status.hasLeader()) promote();
         } else {
             notified = true;
             onPublished.run();
@@ -145,15 +147,13 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
     }
 
     private void promote() {
-        promoting = true;
-        ticksSincePromotion = 0;
+        promoteTicksLeft = TICKS_PER_ELECTION_TIMEOUT;
         var self = getContext().getSelf();
         member.changeMembers(new MemberChange.Promote(member.memberId()), outcome -> self.tell(new Promoted(outcome)));
     }
 
     private void publish() {
-        publishing = true;
-        ticksSinceAttempt = 0;
+        publishTicksLeft = TICKS_PER_ELECTION_TIMEOUT;
         int number = ++attempt;
         var attributes = Attributes.newBuilder()
                 .setName(config.self().getName())
@@ -170,7 +170,7 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
         if (published) return;
         if (result.outcome() instanceof Outcome.Failure failure) {
             if (result.attempt() != attempt) return;
-            publishing = false;
+            publishTicksLeft = 0;
             log.warn(
                     "failed to publish local member to cluster through raft: {}",
                     failure.error().text());
@@ -179,7 +179,6 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
         // A member that has taken longer than an election timeout is still catching up, and would fail its first calls.
         if (result.attempt() != attempt && ++lateAttempts < MAX_LATE_ATTEMPTS) return;
         published = true;
-        publishing = false;
         log.atInfo()
                 .addKeyValue("local-member-id", Long.toHexString(config.self().getID()))
                 .addKeyValue(
