@@ -96,6 +96,7 @@ public final class StartContext {
         if (!hasStopped()) effects.add(effect);
     }
 
+    /** Returns whether an effect has stopped the process. That remains so, because no further step begins. */
     boolean hasStopped() {
         return !effects.isEmpty() && (effects.getLast() instanceof Stop || effects.getLast() instanceof Supersede);
     }

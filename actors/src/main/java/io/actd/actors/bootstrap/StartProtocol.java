@@ -127,7 +127,6 @@ public final class StartProtocol {
     private final StartContext context;
     private StartState state;
     private @Nullable List<String> discovered;
-    private boolean stopped;
 
     private StartProtocol(StartContext context, StartState state) {
         this.context = context;
@@ -170,7 +169,7 @@ public final class StartProtocol {
 
     /** Handles an event, and returns what to do. */
     public List<Effect> step(Event event, Observation now) {
-        if (stopped) return List.of();
+        if (context.hasStopped()) return List.of();
         boolean first = discovered == null;
         if (event instanceof Discovered(var addresses)) discovered = addresses;
         context.begin(now, discovered == null ? List.of() : discovered);
@@ -194,7 +193,6 @@ public final class StartProtocol {
             }
         }
         if (discovered != null && !context.hasStopped()) state = state.advance();
-        stopped = context.hasStopped();
         return context.effects();
     }
 
