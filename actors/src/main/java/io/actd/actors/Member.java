@@ -144,6 +144,7 @@ public final class Member {
     private @Nullable MemberFitness fitness;
     private @Nullable Throwable exitCause;
     private boolean exitsWhenOpened;
+    private boolean leavesGracefully;
 
     /**
      * Creates the behavior.
@@ -229,7 +230,7 @@ public final class Member {
     /** Runs one step of a stop as a child, and then receives {@code next}. */
     private Behavior<Command> stopping(MemberActors actors, Behavior<?> step, Command next) {
         var behavior = enter(Phase.STOPPING, command -> switch (command) {
-            case Leave() -> leave(actors);
+            case Leave() -> leave();
             default -> whileOpen(actors, command);
         });
         context.watchWith(context.spawnAnonymous(step), next);
@@ -390,8 +391,8 @@ public final class Member {
     }
 
     /** Ends a graceful stop, which the peers are told about. */
-    private Behavior<Command> leave(MemberActors actors) {
-        actors.announceLeavingWhenStopped();
+    private Behavior<Command> leave() {
+        leavesGracefully = true;
         return exit(null);
     }
 
@@ -413,7 +414,7 @@ public final class Member {
      * any more. After a fatal error the files may still be opening.
      */
     private Behavior<Command> closeFiles() {
-        if (running != null) running.onStopped();
+        if (running != null) running.onStopped(leavesGracefully);
         var exited = new Exited(exitCause);
         long persistedIndex = running == null ? 0 : running.facade.status().persistedIndex();
         if (files == null) {

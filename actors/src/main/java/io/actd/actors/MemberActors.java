@@ -108,8 +108,6 @@ final class MemberActors {
     /** These actors are not restarted alone, but the member can rebuild their state from its files. */
     final Set<ActorRef<?>> recoverable;
 
-    private boolean announcesLeaving;
-
     /** Starts all actors; afterwards the facade is usable. */
     MemberActors(
             ActorContext<Member.Command> context,
@@ -304,17 +302,13 @@ final class MemberActors {
                 () -> facade.state().members().allows(Feature.FOLLOWER_COMMIT));
     }
 
-    void announceLeavingWhenStopped() {
-        announcesLeaving = true;
-    }
-
     /**
      * Fails the pending proposals, and after a graceful stop tells the peers that this member leaves. Called when all
      * actors have stopped, so that no message to a peer can follow the announcement.
      */
-    void onStopped() {
+    void onStopped(boolean graceful) {
         facade.close();
-        if (!announcesLeaving) return;
+        if (!graceful) return;
         var body = PeerProto.Leaving.newBuilder();
         facade.listener().onEvent(new MemberEvent.Leaving(body));
         var leaving = Envelope.newBuilder().setLeaving(body);
