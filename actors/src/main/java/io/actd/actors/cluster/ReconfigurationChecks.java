@@ -67,9 +67,8 @@ public record ReconfigurationChecks(long self, PeerConnections connections) {
     }
 
     /** Counts the members that have published their attributes (spec M-2). */
-    private static int started(List<Member> members) {
-        return (int)
-                members.stream().filter(member -> !member.getName().isEmpty()).count();
+    private static long started(List<Member> members) {
+        return members.stream().filter(member -> !member.getName().isEmpty()).count();
     }
 
     /** Counts the healthy voters, including this member if it is one. */
