@@ -144,8 +144,8 @@ final class MemberActors {
                 DispatcherSelector.fromConfig(WatchActivity.DISPATCHER));
         var lessorSettings =
                 LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
-        this.lessor =
-                spawnRestarting(Lessor.create(facade, facade, lessorSettings, environment.clock(), metrics), "lessor");
+        var leases = new Lessor.Dependencies(facade, facade, lessorSettings, environment.clock(), metrics);
+        this.lessor = spawnRestarting(Lessor.create(leases), "lessor");
         var forwarding =
                 new LeaderForwarder.Dependencies(facade, facade::promote, lessor, peers, config, environment.clock());
         this.forwarder = spawnRestarting(LeaderForwarder.create(forwarding), "forwarder");

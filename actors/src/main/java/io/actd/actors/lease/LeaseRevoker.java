@@ -37,17 +37,12 @@ final class LeaseRevoker {
     /** Keep-alives in the {@link TrackedLease#waiters} of all leases. */
     private int waiting;
 
-    LeaseRevoker(
-            ReadApi member,
-            LessorLeadership leadership,
-            LeaseProposer proposer,
-            LessorSettings settings,
-            MemberMetrics metrics) {
-        this.member = member;
+    LeaseRevoker(Lessor.Dependencies dependencies, LessorLeadership leadership, LeaseProposer proposer) {
+        this.member = dependencies.member();
         this.leadership = leadership;
         this.proposer = proposer;
-        this.settings = settings;
-        this.metrics = metrics;
+        this.settings = dependencies.settings();
+        this.metrics = dependencies.metrics();
     }
 
     /** Proposes revocations up to the limit; each one that completes frees a slot for the next. */

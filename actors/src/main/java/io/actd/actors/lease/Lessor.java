@@ -6,6 +6,7 @@ import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask.Origin;
 import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
@@ -20,7 +21,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>On failure: restarted. Waiting requests fail. The leases are in the applied state, and their TTLs restart as after
  * a leader change.
  */
-public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
+public final class Lessor extends AbstractTimerBehavior<Lessor.Command> {
     /** Messages to the lessor. */
     public sealed interface Command {}
 
@@ -126,36 +126,31 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private final Deque<Request> parked = new ArrayDeque<>();
 
     /**
-     * Creates the behavior, which should be restarted on failure.
+     * What the lessor uses of its member.
      *
      * @param log receives the revocations and checkpoints
      * @param member provides the applied leases, the Raft status and linearizable reads
      */
-    public static Behavior<Command> create(
-            ProposalApi log, ReadApi member, LessorSettings settings, Clock clock, MemberMetrics metrics) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new Lessor(context, timers, log, member, settings, clock, metrics)));
+    public record Dependencies(
+            ProposalApi log, ReadApi member, LessorSettings settings, Clock clock, MemberMetrics metrics) {}
+
+    /** Creates the behavior, which should be restarted on failure. */
+    public static Behavior<Command> create(Dependencies dependencies) {
+        return setup((context, timers) -> new Lessor(context, timers, dependencies));
     }
 
-    private Lessor(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            ProposalApi log,
-            ReadApi member,
-            LessorSettings settings,
-            Clock clock,
-            MemberMetrics metrics) {
-        super(context);
-        this.member = member;
-        this.metrics = metrics;
+    private Lessor(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
+        super(context, timers);
+        this.member = dependencies.member();
+        this.metrics = dependencies.metrics();
 
-        this.proposer = new LeaseProposer(log, member, context.getSelf());
-        this.leadership = new LessorLeadership(member, proposer, settings, clock);
-        this.revoker = new LeaseRevoker(member, leadership, proposer, settings, metrics);
+        this.proposer = new LeaseProposer(dependencies.log(), member, context.getSelf());
+        this.leadership = new LessorLeadership(member, proposer, dependencies.settings(), dependencies.clock());
+        this.revoker = new LeaseRevoker(dependencies, leadership, proposer);
         this.requests = new LeaseRequestHandler(member, leadership, proposer, revoker, metrics);
         leadership.recover();
         // The delay is fixed, because after a process pause one tick is enough.
-        timers.startTimerWithFixedDelay(new Tick(), settings.tick());
+        timers.startTimerWithFixedDelay(new Tick(), dependencies.settings().tick());
     }
 
     @Override

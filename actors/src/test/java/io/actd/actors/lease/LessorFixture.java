@@ -48,7 +48,7 @@ final class LessorFixture implements AutoCloseable {
 
     LessorFixture(SingleMemberLog member) {
         this.member = member;
-        var behavior = Lessor.create(member, member, SETTINGS, clock, MemberMetrics.NONE);
+        var behavior = Lessor.create(new Lessor.Dependencies(member, member, SETTINGS, clock, MemberMetrics.NONE));
         // A backoff would never end, because the test controls the timers.
         lessor = kit.spawn(Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()));
         member.onChanges(changes -> lessor.tell(new Lessor.Changed(changes)));
