@@ -232,8 +232,9 @@ final class MemberActors {
 
     private Behavior<StoreFlusher.Command> storeFlusher() {
         var pacing = new StoreFlusher.CompactionPacing(config.compactionBatchLimit(), config.compactionPause());
-        var stores = new StoreFlusher.Storage(files.machine().view(), files.stores(), files.storeName());
-        return StoreFlusher.create(stores, pacing, environment.clock(), dependencies.metrics());
+        var flushing = new StoreFlusher.Dependencies(
+                files.machine().view(), files.stores(), pacing, environment.clock(), dependencies.metrics());
+        return StoreFlusher.create(flushing, files.storeName());
     }
 
     private RaftNodeDependencies raftNodeDependencies(

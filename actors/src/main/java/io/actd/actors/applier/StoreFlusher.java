@@ -82,11 +82,12 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
     public record CompactionPacing(int batchRecords, Duration pause) {}
 
     /**
-     * The state machine to flush, and the directories that hold stores.
+     * What the flusher uses of its member.
      *
-     * @param currentName the directory of the store in use
+     * @param stores the directories that hold stores
      */
-    public record Storage(StateView state, StoreDirectories stores, String currentName) {}
+    public record Dependencies(
+            StateView state, StoreDirectories stores, CompactionPacing pacing, Clock clock, MemberMetrics metrics) {}
 
     private static final Duration CHECKPOINT_PAUSE = Duration.ofMillis(10);
 
@@ -119,19 +120,14 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
     private @Nullable ProgressReporter progress;
 
     private StoreFlusher(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            Storage storage,
-            CompactionPacing pacing,
-            Clock clock,
-            MemberMetrics metrics) {
+            ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies, String name) {
         super(context, timers);
-        this.state = storage.state();
-        this.stores = storage.stores();
-        this.currentName = storage.currentName();
-        this.pacing = pacing;
-        this.clock = clock;
-        this.metrics = metrics;
+        this.state = dependencies.state();
+        this.stores = dependencies.stores();
+        this.currentName = name;
+        this.pacing = dependencies.pacing();
+        this.clock = dependencies.clock();
+        this.metrics = dependencies.metrics();
         startMaintenance();
     }
 
@@ -144,10 +140,9 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
         if (run == null) defragmentIfNeeded();
     }
 
-    /** Creates the flusher, which must be spawned on {@link #DISPATCHER}. */
-    public static Behavior<Command> create(
-            Storage storage, CompactionPacing pacing, Clock clock, MemberMetrics metrics) {
-        return setup((context, timers) -> new StoreFlusher(context, timers, storage, pacing, clock, metrics));
+    /** Creates the flusher of the store in directory {@code name}. It must be spawned on {@link #DISPATCHER}. */
+    public static Behavior<Command> create(Dependencies dependencies, String name) {
+        return setup((context, timers) -> new StoreFlusher(context, timers, dependencies, name));
     }
 
     @Override

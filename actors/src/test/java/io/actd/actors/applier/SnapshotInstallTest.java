@@ -94,9 +94,8 @@ class SnapshotInstallTest {
         stores = new StoreDirectories(BackendFactory.NATIVE, environment, snap);
         state = state(new BufferedBackend(stores.open("db").backend(), environment.failpoints()));
         var pacing = new StoreFlusher.CompactionPacing(100, Duration.ofMillis(1));
-        var files = new StoreFlusher.Storage(state.view(), stores, "db");
-        var flusher = kit.spawn(
-                StoreFlusher.create(files, pacing, Clock.system(), MemberMetrics.NONE), StoreFlusher.DISPATCHER);
+        var flushing = new StoreFlusher.Dependencies(state.view(), stores, pacing, Clock.system(), MemberMetrics.NONE);
+        var flusher = kit.spawn(StoreFlusher.create(flushing, "db"), StoreFlusher.DISPATCHER);
         applier = kit.spawn(Applier.create(
                 new ApplierDependencies(
                         state,
