@@ -55,19 +55,24 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
      */
     public record Finished(long peer, long transferId, SnapshotMetadata metadata, boolean delivered) {}
 
+    /**
+     * What to send, to whom, and who receives the result.
+     *
+     * @param id higher than the ids of all earlier transfers from this member, including those of earlier processes
+     */
+    record Transfer(SnapshotDependencies source, long peer, long id, SnapshotPacer pacer, ActorRef<Finished> owner) {}
+
     /** Timers fire late. The sender may catch up on this much delay: two scheduler ticks. */
     private static final long CREDIT_NANOS = Duration.ofMillis(20).toNanos();
 
     /** The memory for unsent messages must have room for the windows of several transfers. */
     private static final int WINDOWS_IN_BUDGET = 4;
 
+    private final Transfer transfer;
     private final SnapshotDependencies source;
     private final SnapshotSettings settings;
     private final long peer;
-    private final long transferId;
-    private final ActorRef<Finished> owner;
     private final SnapshotEncoder encoder;
-    private final SnapshotPacer pacer;
     private final ProgressReporter progress;
     private final Deque<SnapshotChunk> inFlight = new ArrayDeque<>();
 
@@ -89,23 +94,14 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
     private boolean failed;
     private boolean delivered;
 
-    private SnapshotSender(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            SnapshotDependencies source,
-            long peer,
-            long transferId,
-            SnapshotPacer pacer,
-            ActorRef<Finished> owner) {
+    private SnapshotSender(ActorContext<Command> context, TimerScheduler<Command> timers, Transfer transfer) {
         super(context, timers);
-        this.source = source;
+        this.transfer = transfer;
+        this.source = transfer.source();
         this.settings = source.settings();
-        this.peer = peer;
-        this.transferId = transferId;
-        this.owner = owner;
+        this.peer = transfer.peer();
         this.encoder =
                 SnapshotEncoder.of(source.machine().view(), source.self().incarnationId(), settings.chunkBytes());
-        this.pacer = pacer;
         long windowBytes = source.environment().memory().of(LogMemory.UNSENT).limitBytes() / WINDOWS_IN_BUDGET;
         this.maxWindowChunks = Math.clamp(windowBytes / settings.chunkBytes(), 1, settings.windowChunks());
         this.storeBytes = source.machine().view().maintenance().dbSizeInUseBytes();
@@ -124,16 +120,10 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         log("sending database snapshot", "");
     }
 
-    /**
-     * Creates a sender that starts the transfer immediately.
-     *
-     * @param transferId higher than the ids of all earlier transfers from this member, including those of earlier
-     *     processes
-     */
-    static Behavior<Command> create(
-            SnapshotDependencies source, long peer, long transferId, SnapshotPacer pacer, ActorRef<Finished> owner) {
+    /** Creates a sender that starts the transfer immediately. */
+    static Behavior<Command> create(Transfer transfer) {
         return setup((context, timers) -> {
-            var sender = new SnapshotSender(context, timers, source, peer, transferId, pacer, owner);
+            var sender = new SnapshotSender(context, timers, transfer);
             sender.fillWindow();
             return sender;
         });
@@ -167,7 +157,7 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
                 timers.startSingleTimer(new ResumeReading(), Duration.ofNanos(nextReadNanos - now));
                 return this;
             }
-            nextReadNanos = Math.max(nextReadNanos, now - CREDIT_NANOS) + pacer.intervalNanos(now);
+            nextReadNanos = Math.max(nextReadNanos, now - CREDIT_NANOS) + transfer.pacer.intervalNanos(now);
             try {
                 send(readChunk());
             } catch (UncheckedIOException e) {
@@ -186,7 +176,7 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         allRead = encoded.last();
         var bytes = UnsafeByteOperations.unsafeWrap(encoded.bytes());
         return new SnapshotChunk(
-                source.self().memberId(), peer, transferId, encoder.metadata(), nextSeq++, allRead, bytes, storeBytes);
+                source.self().memberId(), peer, transfer.id, encoder.metadata(), nextSeq++, allRead, bytes, storeBytes);
     }
 
     private void send(SnapshotChunk chunk) {
@@ -197,7 +187,7 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
     }
 
     private Behavior<Command> onAcknowledged(SnapshotAck ack) {
-        if (ack.getTransferId() != transferId) return this;
+        if (ack.getTransferId() != transfer.id) return this;
         if (failed) return ack.getError().isEmpty() ? this : backOff();
         if (!ack.getError().isEmpty()) return fail(ack.getError());
         if (ack.getComplete()) {
@@ -257,7 +247,7 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
 
     private Behavior<Command> reportAndStop(boolean success) {
         delivered = success;
-        owner.tell(new Finished(peer, transferId, encoder.metadata(), delivered));
+        transfer.owner.tell(new Finished(peer, transfer.id, encoder.metadata(), delivered));
         return Behaviors.stopped();
     }
 

@@ -22,14 +22,14 @@ public final class SnapshotSenders<C> {
     /** Without a transfer, entries are timed at most this often, because each measurement costs a thread switch. */
     private static final long IDLE_SAMPLE_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
 
-    private record Transfer(long transferId, ActorRef<SnapshotSender.Command> sender) {}
+    private record Running(long transferId, ActorRef<SnapshotSender.Command> sender) {}
 
     private final ActorContext<C> context;
     private final SnapshotDependencies source;
     private final Clock clock;
     private final ActorRef<SnapshotSender.Finished> finishedAdapter;
     private final Function<SnapshotSender.Finished, C> wrapFinished;
-    private final Map<Long, Transfer> running = new HashMap<>();
+    private final Map<Long, Running> running = new HashMap<>();
     private final SnapshotPacer pacer;
 
     private final LongSupplier transferIds;
@@ -74,13 +74,13 @@ public final class SnapshotSenders<C> {
         long id = transferIds.getAsLong();
         var name = "snapshot-sender-" + id;
         var behavior = Supervision.stopOnFailure(
-                SnapshotSender.create(source, peer, id, pacer, finishedAdapter),
+                SnapshotSender.create(new SnapshotSender.Transfer(source, peer, id, pacer, finishedAdapter)),
                 source.environment().failpoints());
         var sender = context.spawn(behavior, name, StoreFlusher.DISPATCHER);
         // Reports a sender that crashes or fails to start. After a normal finish this message is stale and ignored.
         context.watchWith(
                 sender, wrapFinished.apply(new SnapshotSender.Finished(peer, id, SnapshotMetadata.NONE, false)));
-        running.put(peer, new Transfer(id, sender));
+        running.put(peer, new Running(id, sender));
     }
 
     /** Forwards a receiver's acknowledgement to its current sender, which ignores those of other transfers. */
