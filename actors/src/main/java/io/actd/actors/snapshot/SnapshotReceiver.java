@@ -65,7 +65,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
     /**
      * The snapshot is complete, but can be loaded only after the applier has freed the key index of the current store.
      */
-    public record NeedsMemory(SnapshotMetadata metadata) implements OpenResponse {}
+    public record NeedsMemory() implements OpenResponse {}
 
     /** The snapshot is incomplete, was superseded by a newer one, or cannot be loaded. */
     public record Unavailable(SnapshotMetadata metadata) implements OpenResponse {}
@@ -125,7 +125,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
             case Chunk(SnapshotChunk chunk) -> onChunk(chunk);
-            case Open open -> onOpen(open);
+            case Open(var metadata, var replyTo) -> replyTo.tell(open(metadata));
             case Tick tick -> onTick();
             case CheckRoom(SnapshotChunk chunk) -> onCheckRoom(chunk);
         }
@@ -300,27 +300,16 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
 
     // ---- opening
 
-    private void onOpen(Open open) {
-        var metadata = open.metadata();
-
-        if (complete == null || !complete.metadata().id().equals(metadata.id())) {
-            open.replyTo().tell(new Unavailable(metadata));
-            return;
-        }
-        if (dependencies.machine().mustReleaseIndex()) {
-            open.replyTo().tell(new NeedsMemory(metadata));
-            return;
-        }
+    private OpenResponse open(SnapshotMetadata metadata) {
+        if (complete == null || !complete.metadata().id().equals(metadata.id())) return new Unavailable(metadata);
+        if (dependencies.machine().mustReleaseIndex()) return new NeedsMemory();
         var backend = complete.backend();
         complete = null;
         var snapshot = load(metadata, backend);
-        if (snapshot == null) {
-            open.replyTo().tell(new Unavailable(metadata));
-            return;
-        }
+        if (snapshot == null) return new Unavailable(metadata);
         log(Level.INFO, metadata, "applySnapshot: opened snapshot backend"); // spec OP-89
         opened = new Opened(metadata, snapshot);
-        open.replyTo().tell(opened);
+        return opened;
     }
 
     private @Nullable ReceivedSnapshot load(SnapshotMetadata metadata, Backend backend) {
