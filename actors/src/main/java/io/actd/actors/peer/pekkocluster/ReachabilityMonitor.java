@@ -80,6 +80,9 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
 
     private record StayedAlone() implements Command {}
 
+    /** The member {@code selfId} with its Pekko Cluster. The listener and the metrics receive each change. */
+    public record Dependencies(PekkoCluster pekko, long selfId, PeerListener listener, PeerMetrics metrics) {}
+
     /** What the transport has said, and does not repeat after a restart of this actor. */
     private static final class Known {
         final Map<Long, String> announced = new HashMap<>();
@@ -111,18 +114,12 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
     private @Nullable PekkoNode node;
 
     private ReachabilityMonitor(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            PekkoCluster pekko,
-            long selfId,
-            PeerListener listener,
-            PeerMetrics metrics,
-            Known known) {
+            ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies, Known known) {
         super(context, timers);
-        this.selfId = selfId;
-        this.pekko = pekko;
-        this.listener = listener;
-        this.metrics = metrics;
+        this.selfId = dependencies.selfId();
+        this.pekko = dependencies.pekko();
+        this.listener = dependencies.listener();
+        this.metrics = dependencies.metrics();
 
         this.known = known;
         var config = context.getSystem().settings().config();
@@ -132,12 +129,10 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
         onMembers(known.members);
     }
 
-    /** Creates the behavior for the member {@code selfId}. It reports each change to the listener and the metrics. */
-    public static Behavior<Command> create(
-            PekkoCluster pekko, long selfId, PeerListener listener, PeerMetrics metrics) {
+    /** Creates the behavior, which should be restarted on failure. */
+    public static Behavior<Command> create(Dependencies dependencies) {
         var known = new Known();
-        return setup(
-                (context, timers) -> new ReachabilityMonitor(context, timers, pekko, selfId, listener, metrics, known));
+        return setup((context, timers) -> new ReachabilityMonitor(context, timers, dependencies, known));
     }
 
     @Override

@@ -200,10 +200,9 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         // A longer message would not fit into the heap when it is decoded, logged and applied.
         long inboundBytes = Math.min(Runtime.getRuntime().maxMemory() / 4, 2L * FrameDecoder.MAX_MESSAGE_BYTES);
         var context = new PeerContext(self, listener, metrics, environment, log, new Semaphore((int) inboundBytes));
+        var monitoring = new ReachabilityMonitor.Dependencies(cluster, self.memberId(), listener, metrics);
         var reachabilityMonitor = guardian.spawn(
-                Supervision.restartSlowly(
-                        ReachabilityMonitor.create(cluster, self.memberId(), listener, metrics),
-                        environment.failpoints()),
+                Supervision.restartSlowly(ReachabilityMonitor.create(monitoring), environment.failpoints()),
                 "reachability-monitor");
         var opened = new TcpTransport(hello, context, system, dialer, reachabilityMonitor);
         CoordinatedShutdown.get(system)
