@@ -94,17 +94,19 @@ final class Peer extends AbstractTimerBehavior<Peer.Command> {
         }
     }
 
+    /** The member ID of the peer, the channels to it, and the transport that dials it. */
+    record Link(long id, PeerChannel stream, PeerChannel pipeline, TcpTransport transport) {}
+
     /** Outlives a restart of the actor. */
     private static final class Urls {
         List<PeerUrl> listed = List.of();
         List<PeerUrl> found = List.of();
     }
 
+    private final Link link;
     private final long id;
     private final PeerContext peers;
     private final TcpTransport transport;
-    private final PeerChannel pipeline;
-    private final PeerChannel stream;
     private final Map<ChannelType, Attempt> attempts = new EnumMap<>(ChannelType.class);
     private final Urls urls;
 
@@ -122,31 +124,22 @@ final class Peer extends AbstractTimerBehavior<Peer.Command> {
 
     private long disconnectedNanos;
 
-    private Peer(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            long id,
-            Urls urls,
-            PeerChannel stream,
-            PeerChannel pipeline,
-            TcpTransport transport) {
+    private Peer(ActorContext<Command> context, TimerScheduler<Command> timers, Link link, Urls urls) {
         super(context, timers);
-        this.id = id;
+        this.link = link;
+        this.id = link.id();
         this.urls = urls;
-        this.peers = transport.context;
-        this.transport = transport;
-        this.stream = stream;
-        this.pipeline = pipeline;
+        this.peers = link.transport().context;
+        this.transport = link.transport();
         this.disconnectedNanos = peers.nanoTime() - REDIAL_DELAY.toNanos();
         // Without a URL, messages wait a moment for a connection that the peer has dialed.
         TYPES.forEach(dialTargets().isEmpty() ? this::redial : this::onDial);
     }
 
-    static Behavior<Command> create(
-            long id, List<PeerUrl> urls, PeerChannel stream, PeerChannel pipeline, TcpTransport transport) {
+    static Behavior<Command> create(Link link, List<PeerUrl> urls) {
         var known = new Urls();
         known.listed = urls;
-        return setup((context, timers) -> new Peer(context, timers, id, known, stream, pipeline, transport));
+        return setup((context, timers) -> new Peer(context, timers, link, known));
     }
 
     @Override
@@ -333,7 +326,7 @@ final class Peer extends AbstractTimerBehavior<Peer.Command> {
         if (!(signal instanceof PreRestart)) return Behaviors.unhandled();
         abort("restarted");
         connections.forEach(connection -> connection.close("restarted"));
-        stream.recordLoss();
+        link.stream().recordLoss();
         peers.listener().onUnreachable(id);
         return this;
     }
@@ -344,7 +337,7 @@ final class Peer extends AbstractTimerBehavior<Peer.Command> {
     }
 
     private PeerChannel channel(ChannelType type) {
-        return type == ChannelType.STREAM ? stream : pipeline;
+        return type == ChannelType.STREAM ? link.stream() : link.pipeline();
     }
 
     private static boolean isOtherProcess(PeerConnection one, PeerConnection other) {

@@ -169,8 +169,8 @@ final class TcpTransport implements PeerTransport {
         var config = system.settings().config();
         var stream = new PeerChannel(id, "stream", config, context, this);
         var pipeline = new PeerChannel(id, "pipeline", config, context, this);
-        var peer = spawn(
-                Peer.create(id, PeerUrl.parseAll(member.peerUrls()), stream, pipeline, this), "peer", Props.empty());
+        var link = new Peer.Link(id, stream, pipeline, this);
+        var peer = spawn(Peer.create(link, PeerUrl.parseAll(member.peerUrls())), "peer", Props.empty());
         peers.put(id, new Actors(peer, stream, pipeline));
         for (var connection : accepted) {
             if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));
