@@ -139,7 +139,7 @@ final class MemberActors {
         EventLoopSetup.of(context.getSystem().classicSystem().settings())
                 .assign(WatchActivity.DISPATCHER, watchActivity::eventLoop);
         this.watchHub = spawnRestarting(
-                WatchHub.create(WatchSource.of(facade), watches, watchActivity, metrics),
+                WatchHub.create(WatchSource.of(facade, metrics), watches, watchActivity),
                 "watch-hub",
                 DispatcherSelector.fromConfig(WatchActivity.DISPATCHER));
         var lessorSettings =

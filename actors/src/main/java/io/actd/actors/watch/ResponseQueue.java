@@ -1,10 +1,8 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.api.MemberCounter;
-import io.actd.actors.api.MemberMetrics;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.statemachine.range.ResponseHeaders;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,9 +12,8 @@ import java.util.List;
  */
 final class ResponseQueue {
     private final WatchResponseSink sink;
-    private final ResponseHeaders headers;
+    private final WatchSource source;
     private final WatchSettings settings;
-    private final MemberMetrics metrics;
     private List<OutgoingResponse> queue = new ArrayList<>();
     private long bytes;
     /** True from sending a batch to the sink until it is delivered. */
@@ -29,10 +26,9 @@ final class ResponseQueue {
      */
     private boolean paused;
 
-    ResponseQueue(WatchResponseSink sink, ResponseHeaders headers, WatchSettings settings, MemberMetrics metrics) {
+    ResponseQueue(WatchResponseSink sink, WatchSource source, WatchSettings settings) {
         this.sink = sink;
-        this.headers = headers;
-        this.metrics = metrics;
+        this.source = source;
         this.settings = settings;
     }
 
@@ -57,8 +53,8 @@ final class ResponseQueue {
         if (events.list().isEmpty()) return;
         watch.idle = false;
         watch.resumeRevision = events.list().getLast().getKv().getModRevision() + 1;
-        metrics.count(MemberCounter.WATCH_EVENTS_SENT, events.list().size());
-        add(WatchResponses.head(headers.at(headerRevision), watch.spec.id()), events);
+        source.metrics().count(MemberCounter.WATCH_EVENTS_SENT, events.list().size());
+        add(WatchResponses.head(source.headers().at(headerRevision), watch.spec.id()), events);
     }
 
     private void add(WatchResponse head, SharedEvents events) {
@@ -86,7 +82,7 @@ final class ResponseQueue {
     void sendNow(Watcher watch, DeferredWatchResponse response) {
         watch.idle = false;
         watch.resumeRevision = watch.next + 1;
-        metrics.count(MemberCounter.WATCH_EVENTS_SENT, response.extent().events());
+        source.metrics().count(MemberCounter.WATCH_EVENTS_SENT, response.extent().events());
         busy = true;
         sink.send(List.of(response));
     }

@@ -1,6 +1,5 @@
 package io.actd.actors.watch;
 
-import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.watch.WatcherGroup.Subscriber;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
@@ -94,7 +93,6 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private final WatchSource source;
     private final WatchSettings settings;
     private final WatchActivity activity;
-    private final MemberMetrics metrics;
     private final DeliveryBatcher batcher;
     private final WatcherGroup synced = new WatcherGroup();
     private final Map<ActorRef<WatchStream.Command>, Subscriber> subscribers = new LinkedHashMap<>();
@@ -122,22 +120,16 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
      * Creates the behavior, which should be restarted on failure. It first reads the member's store when a stream
      * opens.
      */
-    public static Behavior<Command> create(
-            WatchSource source, WatchSettings settings, WatchActivity activity, MemberMetrics metrics) {
-        return Behaviors.setup(context -> new WatchHub(context, source, settings, activity, metrics));
+    public static Behavior<Command> create(WatchSource source, WatchSettings settings, WatchActivity activity) {
+        return Behaviors.setup(context -> new WatchHub(context, source, settings, activity));
     }
 
     private WatchHub(
-            ActorContext<Command> context,
-            WatchSource source,
-            WatchSettings settings,
-            WatchActivity activity,
-            MemberMetrics metrics) {
+            ActorContext<Command> context, WatchSource source, WatchSettings settings, WatchActivity activity) {
         super(context);
         this.source = source;
         this.settings = settings;
         this.activity = activity;
-        this.metrics = metrics;
         var self = context.getSelf();
         this.batcher =
                 new DeliveryBatcher(delay -> source.clock().schedule(delay, () -> self.tell(new DeliveriesDue())));
@@ -305,14 +297,12 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private void spawnStream(Open open) {
         long number = ++streamsOpened;
         var self = getContext().getSelf();
-        var own = new WatchSource(
-                source.store(), source.headers(), open.sink().executor().orElse(source.blocking()), source.clock());
+        var executor = open.sink().executor().orElse(source.blocking());
+        var own = new WatchSource(source.store(), source.headers(), executor, source.clock(), source.metrics());
         var client = clients.computeIfAbsent(open.sink().client(), key -> new ClientStreams(settings.forNewClient()));
-        var stream = getContext()
-                .spawn(
-                        WatchStream.create(own, client.settings, metrics, progressPeriod(number), open.sink(), self),
-                        "watch-stream-" + number,
-                        DispatcherSelector.sameAsParent());
+        var dependencies = new WatchStream.Dependencies(own, client.settings, open.sink(), self);
+        var behavior = WatchStream.create(dependencies, progressPeriod(number));
+        var stream = getContext().spawn(behavior, "watch-stream-" + number, DispatcherSelector.sameAsParent());
         getContext().watch(stream);
         var subscriber = new Subscriber(stream, open.sink(), client);
         subscribers.put(stream, subscriber);
@@ -383,7 +373,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         subscribers.values().forEach(subscriber -> subscriber.sink.fail(EtcdError.STOPPED));
         subscribers.clear();
         activity.onCounted(0, 0, 0, null);
-        metrics.watchers(0, 0, 0);
+        source.metrics().watchers(0, 0, 0);
     }
 
     private void reportCounts() {
@@ -393,6 +383,6 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
                 .filter(Objects::nonNull)
                 .findFirst();
         activity.onCounted(watches, slowWatches, subscribers.size(), loop.orElse(null));
-        metrics.watchers(watches, slowWatches, subscribers.size());
+        source.metrics().watchers(watches, slowWatches, subscribers.size());
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.actors.watch;
 
+import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadApi;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.environment.Clock;
@@ -10,13 +11,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The state that watches read. The store is looked up at each use, because an installed snapshot replaces it.
+ * What watches use of their member. The store is looked up at each use, because an installed snapshot replaces it.
  *
  * @param store supplies the history, previous key-values and the store revision
  * @param headers builds headers with this member's IDs and term (spec H-1)
  * @param blocking runs the history reads
  */
-public record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor blocking, Clock clock) {
+public record WatchSource(
+        Supplier<MvccStore> store, ResponseHeaders headers, Executor blocking, Clock clock, MemberMetrics metrics) {
     long revision() {
         return store.get().revision();
     }
@@ -33,11 +35,12 @@ public record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Ex
         }
     }
 
-    public static WatchSource of(ReadApi member) {
+    public static WatchSource of(ReadApi member, MemberMetrics metrics) {
         return new WatchSource(
                 () -> member.state().store(),
                 member::header,
                 member.blockingExecutor(),
-                member.state().current().clock());
+                member.state().current().clock(),
+                metrics);
     }
 }

@@ -1,6 +1,5 @@
 package io.actd.actors.watch;
 
-import io.actd.actors.api.MemberMetrics;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.protocol.EtcdError;
@@ -116,6 +115,10 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     /** The timer (spec W-21). */
     record ProgressTick() implements Command {}
 
+    /** What the hub gives to a new stream. */
+    record Dependencies(
+            WatchSource source, WatchSettings settings, WatchResponseSink sink, ActorRef<WatchHub.Command> hub) {}
+
     private final WatchSource source;
     private final WatchResponseSink sink;
     private final ActorRef<WatchHub.Command> hub;
@@ -137,34 +140,22 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private @Nullable Future<?> historyRead;
 
-    static Behavior<Command> create(
-            WatchSource source,
-            WatchSettings settings,
-            MemberMetrics metrics,
-            Duration progressInterval,
-            WatchResponseSink sink,
-            ActorRef<WatchHub.Command> hub) {
+    static Behavior<Command> create(Dependencies dependencies, Duration progressInterval) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             // Fixed delay: after a process pause one notification is enough.
             timers.startTimerWithFixedDelay(new ProgressTick(), progressInterval);
-            return new WatchStream(context, source, settings, metrics, sink, hub);
+            return new WatchStream(context, dependencies);
         }));
     }
 
-    private WatchStream(
-            ActorContext<Command> context,
-            WatchSource source,
-            WatchSettings settings,
-            MemberMetrics metrics,
-            WatchResponseSink sink,
-            ActorRef<WatchHub.Command> hub) {
+    private WatchStream(ActorContext<Command> context, Dependencies dependencies) {
         super(context);
-        this.source = source;
-        this.sink = sink;
-        this.hub = hub;
-        this.outgoing = new ResponseQueue(sink, source.headers(), settings, metrics);
-        this.watchers = new Watchers(settings, sink, hub, context.getSelf());
-        var stream = new StreamContext(context, source, settings, watchers, outgoing);
+        this.source = dependencies.source();
+        this.sink = dependencies.sink();
+        this.hub = dependencies.hub();
+        this.outgoing = new ResponseQueue(sink, source, dependencies.settings());
+        this.watchers = new Watchers(dependencies, context.getSelf());
+        var stream = new StreamContext(context, source, dependencies.settings(), watchers, outgoing);
         this.live = new LiveEventSender(stream);
         this.largeRevisions = new LargeRevisionSender(stream);
         this.progress = new ProgressNotifier(

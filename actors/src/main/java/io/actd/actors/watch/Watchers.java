@@ -37,14 +37,10 @@ final class Watchers {
     private int reportedWatches;
     private int reportedSlow;
 
-    Watchers(
-            WatchSettings settings,
-            WatchResponseSink sink,
-            ActorRef<WatchHub.Command> hub,
-            ActorRef<WatchStream.Command> stream) {
-        this.settings = settings;
-        this.sink = sink;
-        this.hub = hub;
+    Watchers(WatchStream.Dependencies dependencies, ActorRef<WatchStream.Command> stream) {
+        this.settings = dependencies.settings();
+        this.sink = dependencies.sink();
+        this.hub = dependencies.hub();
         this.stream = stream;
         this.unsynced = new UnsyncedWatchers(settings);
         this.liveEvents = new LiveEventBuffer(settings);

@@ -92,10 +92,9 @@ final class WatchFixture implements AutoCloseable {
         var environment = new Environment(Clock.system(), noDisk(), new SplittableRandom(1), failpoints);
         backend = new BufferedBackend(new MemoryBackend(), failpoints);
         store = MvccStore.load(backend, environment, 0, (key, lease) -> {});
-        var source = new WatchSource(() -> store, WatchFixture::header, blocking, clock);
+        var source = new WatchSource(() -> store, WatchFixture::header, blocking, clock, counts);
         hub = kit.spawn(
-                Supervision.restartOnFailure(WatchHub.create(source, settings, activity, counts), new Failpoints()),
-                "hub");
+                Supervision.restartOnFailure(WatchHub.create(source, settings, activity), new Failpoints()), "hub");
     }
 
     private static Disk noDisk() {
