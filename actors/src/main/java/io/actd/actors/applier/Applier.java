@@ -91,7 +91,8 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     /** Run these reads once {@code index} is applied. */
     public record ReadAt(long index, List<ReadTask> reads) implements Command {}
 
-    private record StoreFlushed(SnapshotMetadata snapshot) implements Command {}
+    /** The response to {@link StoreFlusher.Flush}: the batch is durable. */
+    record StoreFlushed(SnapshotMetadata snapshot) implements Command {}
 
     /** The damaged record that the next entry needs may be repaired by now. */
     private record Retry() implements Command {}
@@ -163,7 +164,6 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     private final MemoryBudgets memory;
     private final MemoryBudgets.Pool unflushed;
     private final ActorRef<StoreFlusher.Command> flusher;
-    private final ActorRef<StoreFlusher.Flushed> flushed;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private final ArrayDeque<ReadAt> waitingReads = new ArrayDeque<>();
 
@@ -195,7 +195,6 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         this.unflushed = memory.of(LogMemory.UNFLUSHED);
         this.term = state.appliedTerm();
         this.flusher = dependencies.flusher();
-        this.flushed = context.messageAdapter(StoreFlusher.Flushed.class, done -> new StoreFlushed(done.snapshot()));
     }
 
     /** Creates the applier, which continues from the state machine's applied index and reports to {@code owner}. */
@@ -481,7 +480,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         var batch = machine.beginFlush(() -> isPersisted(applied));
         if (batch == null) return new Idle();
         if (!isPersisted(applied)) owner.tell(new AwaitPersisted(applied.index()));
-        return new Held(new StoreFlusher.Flush(batch, applied, flushed), pausesApplying);
+        return new Held(new StoreFlusher.Flush(batch, applied, getContext().getSelf()), pausesApplying);
     }
 
     /** Returns whether the WAL durably has all entries up to this one. Thread-safe. */

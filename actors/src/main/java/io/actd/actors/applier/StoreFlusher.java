@@ -51,7 +51,7 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
      *
      * @param snapshot the log position that the backend holds afterwards
      */
-    public record Flush(BufferedBackend.Flush batch, SnapshotMetadata snapshot, ActorRef<Flushed> replyTo)
+    public record Flush(BufferedBackend.Flush batch, SnapshotMetadata snapshot, ActorRef<Applier.Command> replyTo)
             implements Command {}
 
     /** The entry at {@code index} was a compaction. Its records are removed once that entry is flushed. */
@@ -74,9 +74,6 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
     private record SaveCheckpoint() implements Command {}
 
     private record Defragmented(@Nullable Throwable failure) implements Command {}
-
-    /** The response to {@link Flush}: the batch is durable. */
-    public record Flushed(SnapshotMetadata snapshot) {}
 
     /** Throttles compaction: the records removed per batch, and the pause after each batch. */
     public record CompactionPacing(int batchRecords, Duration pause) {}
@@ -185,7 +182,7 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
         unanswered = null;
         flushedIndex = flush.snapshot().index();
         metrics.backendCommit(clock.nanoTime() - startNanos);
-        flush.replyTo().tell(new Flushed(flush.snapshot()));
+        flush.replyTo().tell(new Applier.StoreFlushed(flush.snapshot()));
         if (flush.snapshot().index() >= unflushedCompactionIndex) unflushedCompactionIndex = 0;
         releaseFlushed();
         if (run == null) beginCompaction();
@@ -248,7 +245,7 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
         currentName = replaced.name();
         flushedIndex = 0;
         unflushedCompactionIndex = 0;
-        if (unanswered != null) unanswered.replyTo().tell(new Flushed(flushedSnapshot()));
+        if (unanswered != null) unanswered.replyTo().tell(new Applier.StoreFlushed(flushedSnapshot()));
         unanswered = null;
         releaseFlushed();
         startMaintenance();
