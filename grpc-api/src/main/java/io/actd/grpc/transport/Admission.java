@@ -301,9 +301,4 @@ final class Admission implements Requester {
     public boolean isAbandoned() {
         return step == Step.DONE;
     }
-
-    @Override
-    public void onDequeued(long waitedNanos) {
-        // Measured in enter, for all queues.
-    }
 }
