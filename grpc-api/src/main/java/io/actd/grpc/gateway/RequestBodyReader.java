@@ -12,10 +12,7 @@ import io.actd.requests.RpcException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.Graph;
-import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.JsonFraming;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -64,11 +61,7 @@ record RequestBodyReader(RequestProcessor processor) {
                     return NotUsed.getInstance();
                 })
                 .addAttributes(NO_LOG)
-                .recoverWithRetries(
-                        1,
-                        new PFBuilder<Throwable, Graph<SourceShape<Q>, NotUsed>>()
-                                .match(Throwable.class, failure -> !buffered.rejected, failure -> Source.empty())
-                                .build());
+                .onErrorComplete(failure -> !buffered.rejected);
     }
 
     /** Counts the bytes in the buffer of a JSON scanner. */
