@@ -5,7 +5,6 @@ import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.grpc.transport.StatusGate;
 import io.actd.requests.GrpcStatus;
-import io.actd.requests.RpcException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -38,10 +37,7 @@ record RequestRouter(
             return route(request);
         } catch (RuntimeException | StackOverflowError e) {
             // gRPC takes the HTTP status 500 for UNKNOWN, after which etcd's client gives up a watch.
-            if (isGrpc(request)) {
-                return CompletableFuture.completedFuture(
-                        GrpcResponses.failed(RpcException.of(e).status()));
-            }
+            if (isGrpc(request)) return CompletableFuture.completedFuture(GrpcResponses.failed(e));
             return CompletableFuture.completedFuture(internalServerError(e));
         }
     }

@@ -67,7 +67,7 @@ public final class Gateway {
                     : unary(method, request, headers);
         } catch (RpcException failure) {
             request.discardEntityBytes(processor.system());
-            return CompletableFuture.completedFuture(JsonResponses.failed(failure.status(), false));
+            return CompletableFuture.completedFuture(JsonResponses.failed(failure, false));
         }
     }
 
@@ -89,8 +89,7 @@ public final class Gateway {
         return bodies.readFully(request, caller)
                 .thenCompose(json -> processor.serveUntilDeadline(
                         method, bodies.message(json, method.parser()), caller, body -> encode(body, headers)))
-                .exceptionally(
-                        failure -> JsonResponses.failed(RpcException.of(failure).status(), headers.trailers()));
+                .exceptionally(failure -> JsonResponses.failed(failure, headers.trailers()));
     }
 
     private static HttpResponse encode(ResponseBody body, JsonHeaders headers) {

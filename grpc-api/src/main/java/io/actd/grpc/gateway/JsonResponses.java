@@ -3,6 +3,7 @@ package io.actd.grpc.gateway;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.StreamedBody;
 import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
 import io.grpc.Status;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -17,7 +18,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Builds JSON responses with the headers that grpc-gateway sets. */
-public final class JsonResponses {
+final class JsonResponses {
     private static final HttpResponse OK =
             HttpResponse.create().addHeader(RawHeader.create("Grpc-Metadata-Content-Type", "application/grpc"));
     private static final HttpHeader TRAILER = RawHeader.create("Trailer", "Grpc-Trailer-Content-Type");
@@ -51,7 +52,8 @@ public final class JsonResponses {
     }
 
     /** Returns the response to a unary call that has failed. */
-    public static HttpResponse failed(GrpcStatus status, boolean trailers) {
+    static HttpResponse failed(Throwable failure, boolean trailers) {
+        var status = RpcException.of(failure).status();
         var json = JsonWriter.status(status);
         var response = failed(status);
         if (!trailers) return response.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json));
@@ -62,7 +64,8 @@ public final class JsonResponses {
     }
 
     /** Returns the response to a stream that failed before its first message. */
-    static HttpResponse failedStream(GrpcStatus status) {
+    static HttpResponse failedStream(Throwable failure) {
+        var status = RpcException.of(failure).status();
         var line = Source.single(ByteString.fromArrayUnsafe(JsonWriter.error(status)));
         return failed(status).withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, line));
     }

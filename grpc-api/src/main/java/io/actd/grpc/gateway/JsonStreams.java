@@ -38,8 +38,7 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
         return bodies.readFully(request, headers.caller())
                 .thenCompose(
                         body -> lines(method, Source.single(bodies.message(body, method.parser())), request, headers))
-                .exceptionally(
-                        failure -> JsonResponses.failed(RpcException.of(failure).status(), headers.trailers()));
+                .exceptionally(failure -> JsonResponses.failed(failure, headers.trailers()));
     }
 
     /**
@@ -55,9 +54,7 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
                 .run(materializer);
         Exchanges.onClose(request, running.first()::shutdown);
         return running.second().handle((started, failure) -> {
-            if (failure != null) {
-                return JsonResponses.failedStream(RpcException.of(failure).status());
-            }
+            if (failure != null) return JsonResponses.failedStream(failure);
             if (started.first().isEmpty()) return JsonResponses.emptyStream();
             return JsonResponses.ok(
                     sink -> write(Source.from(started.first()), sink).concatLazy(write(started.second(), sink)));

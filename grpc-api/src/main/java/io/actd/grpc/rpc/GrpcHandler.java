@@ -130,7 +130,7 @@ public final class GrpcHandler {
             return method.isPresent() ? serve(method.get(), request) : route(request);
         } catch (RuntimeException | StackOverflowError failure) {
             if (!(request.entity() instanceof HttpEntity.Strict)) request.discardEntityBytes(materializer);
-            return CompletableFuture.completedFuture(failed(failure));
+            return CompletableFuture.completedFuture(GrpcResponses.failed(failure));
         }
     }
 
@@ -158,17 +158,13 @@ public final class GrpcHandler {
                         && headers.encoding().equals(GrpcHeaders.IDENTITY)
                 ? unary(method, FrameValidator.single(strict.data(), GrpcHeaders.IDENTITY, maxBytes), headers)
                 : collect(request, headers.encoding()).thenCompose(frame -> unary(method, frame, headers));
-        return response.exceptionally(GrpcHandler::failed);
+        return response.exceptionally(GrpcResponses::failed);
     }
 
     private <Q extends Message> CompletionStage<HttpResponse> unary(
             RpcMethod<Q> method, ByteString frame, GrpcHeaders headers) {
         var request = marshalling.unmarshal(frame, method.parser());
         return processor.serve(method, request, headers.caller(), marshalling::marshal);
-    }
-
-    private static HttpResponse failed(Throwable failure) {
-        return GrpcResponses.failed(RpcException.of(failure).status());
     }
 
     private <Q extends Message> HttpResponse stream(RpcMethod<Q> method, HttpRequest request, GrpcHeaders headers) {
@@ -228,7 +224,7 @@ public final class GrpcHandler {
                         return CompletableFuture.failedFuture(e);
                     }
                 })
-                .exceptionally(GrpcHandler::failed);
+                .exceptionally(GrpcResponses::failed);
     }
 
     /** Returns the uncompressed frame of a unary request that is compressed or incomplete. */

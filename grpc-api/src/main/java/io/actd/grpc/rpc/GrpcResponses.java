@@ -57,6 +57,11 @@ public final class GrpcResponses {
                 org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart.createLast("", headers(status));
     }
 
+    /** Returns a trailers-only response with the status that {@link RpcException#of} gives this failure. */
+    public static HttpResponse failed(Throwable failure) {
+        return failed(RpcException.of(failure).status());
+    }
+
     /** Returns a trailers-only response with this status. */
     public static HttpResponse failed(GrpcStatus status) {
         return HttpResponse.create()
