@@ -75,6 +75,8 @@ final class ClientConnection extends ChannelDuplexHandler {
     final LoopQueues queues;
     final ClientPort port;
     final Channel channel;
+    /** The client as its IP address identifies it. */
+    final Client host;
 
     /** For bytes that belong to no request. They are charged to the address. */
     final MemoryBudgets.Share memory;
@@ -125,14 +127,15 @@ final class ClientConnection extends ChannelDuplexHandler {
     ClientConnection(ClientPort port, Channel channel) {
         this.port = port;
         this.channel = channel;
-        this.client = channel.remoteAddress() instanceof InetSocketAddress remote ? remote : port.endpoint.address();
+        this.address = channel.remoteAddress() instanceof InetSocketAddress remote ? remote : null;
+        this.host = Client.at(address);
+        this.client = address != null ? address : port.endpoint.address();
         this.eventLoop = new EventLoop(channel.eventLoop(), channel.eventLoop()::inEventLoop);
         this.queues = port.queues(channel.eventLoop());
-        var all = port.memory.forConnection().forClient(addressOf(channel), false);
+        var all = port.memory.forConnection().forClient(host, false);
         this.addressMemory = all;
         this.memory = all.of(MemoryBudgets.Budget.CONNECTIONS);
         this.undecoded = memory.reserve();
-        this.address = channel.remoteAddress() instanceof InetSocketAddress remote ? remote : null;
         this.template = HttpRequest.create().addAttribute(Exchanges.ORIGIN, new Caller.Origin(address, all, null));
     }
 
@@ -168,7 +171,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         boolean old = System.nanoTime() - openedNanos > MAX_REFUSED_AGE.toNanos();
         if (moving || !(type == ClientType.GRPC_JAVA || (type == ClientType.ETCD_GO && old))) return;
         moving = true;
-        if (type == ClientType.GRPC_JAVA) port.endpoint.gate().rejectReconnection(addressOf(channel));
+        if (type == ClientType.GRPC_JAVA) port.endpoint.gate().rejectReconnection(host);
         channel.pipeline().fireUserEventTriggered(ClientPort.Event.SHUTDOWN);
     }
 

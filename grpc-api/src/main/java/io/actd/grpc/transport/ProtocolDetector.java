@@ -67,7 +67,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
      */
     private void runHandshakeTask(Runnable task) {
         connection.pauseReading(true);
-        var flow = new Flow(Operation.Priority.NORMAL, ClientConnection.addressOf(connection.channel), connection.port);
+        var flow = new Flow(Operation.Priority.NORMAL, connection.host, connection.port);
         connection.port.handshakes.execute(Requester.of(flow), () -> flow, () -> {
             boolean portOpen = connection.execute(() -> connection.pauseReading(false));
             if (portOpen) task.run();
@@ -76,13 +76,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     /** Replaces this handler with those of HTTP/1 or HTTP/2. Returns false if it has closed the connection instead. */
     private boolean startHttp(ChannelHandlerContext context, boolean http2) {
-        if (!context.channel().isOpen()
-                || (http2
-                        && !connection
-                                .port
-                                .endpoint
-                                .gate()
-                                .admitsHttp2(ClientConnection.addressOf(connection.channel)))) {
+        var gate = connection.port.endpoint.gate();
+        if (!context.channel().isOpen() || (http2 && !gate.admitsHttp2(connection.host))) {
             connection.abort();
             return false;
         }
