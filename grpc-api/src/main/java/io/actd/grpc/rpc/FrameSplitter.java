@@ -76,7 +76,15 @@ public final class FrameSplitter extends FlowStage<ByteString, ByteString> {
 
         @Override
         public void onPush() {
-            receive(grab(in));
+            var bytes = grab(in);
+            if (rejected) {
+                discarded += bytes.length();
+                if (discarded > MAX_DISCARDED_BYTES) completeStage();
+                else pull(in);
+                return;
+            }
+            pending.add(bytes);
+            advance();
         }
 
         @Override
@@ -93,17 +101,6 @@ public final class FrameSplitter extends FlowStage<ByteString, ByteString> {
         @Override
         public void onDownstreamFinish(Throwable cause) {
             discardRest();
-        }
-
-        private void receive(ByteString bytes) {
-            if (rejected) {
-                discarded += bytes.length();
-                if (discarded > MAX_DISCARDED_BYTES) completeStage();
-                else pull(in);
-                return;
-            }
-            pending.add(bytes);
-            advance();
         }
 
         private void advance() {
