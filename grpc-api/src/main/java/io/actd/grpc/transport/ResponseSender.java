@@ -1,5 +1,6 @@
 package io.actd.grpc.transport;
 
+import com.google.common.collect.Iterables;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.StreamedBody;
 import io.actd.persistence.mvcc.read.Encoding;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
@@ -221,9 +221,7 @@ final class ResponseSender implements ResponseSink {
             bytes.copyToBuffer(buffer.nioBuffer(0, length));
             return buffer.writerIndex(length);
         }
-        return Unpooled.wrappedBuffer(
-                StreamSupport.stream(bytes.getByteBuffers().spliterator(), false)
-                        .toArray(ByteBuffer[]::new));
+        return Unpooled.wrappedBuffer(Iterables.toArray(bytes.getByteBuffers(), ByteBuffer.class));
     }
 
     private void finish(ChannelFuture written) {
