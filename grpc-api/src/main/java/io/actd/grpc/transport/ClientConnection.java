@@ -285,7 +285,7 @@ final class ClientConnection extends ChannelDuplexHandler {
      * Acquires memory for an optimization, which gets at most a quarter of the limit for all connections. Thread-safe.
      */
     boolean tryAcquireSpare(MemoryBudgets.Share share, int bytes) {
-        var all = port.memory.total(MemoryBudgets.Budget.CONNECTIONS);
+        var all = port.connectionMemory;
         return all.usedBytes() + bytes <= all.limitBytes() / 4 && share.tryAcquire(bytes);
     }
 

@@ -78,6 +78,7 @@ public final class ClientPort {
     final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
     final PortSettings settings;
     final ClientMemory memory;
+    final MemoryBudgets.Pool connectionMemory;
     final LimitReporter limits;
     final Materializer materializer;
 
@@ -120,23 +121,17 @@ public final class ClientPort {
             throws IOException {
         this.endpoint = endpoint;
         this.handler = handler;
-        this.settings = new PortSettings(
-                system.settings().config(),
-                config.connections(),
-                memory.total(MemoryBudgets.Budget.CONNECTIONS).limitBytes());
+        this.connectionMemory = memory.total(MemoryBudgets.Budget.CONNECTIONS);
+        var systemConfig = system.settings().config();
+        this.settings = new PortSettings(systemConfig, config.connections(), connectionMemory.limitBytes());
         this.classifier = classifier;
         this.decoder = system.dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
         this.handshakes = new FairPool(THREADS, system.dispatchers().lookup(TLS_DISPATCHER), Clock.system());
         this.connectionLimit = new ConnectionLimit(
                 settings.maxConnections, config.connections().maxPerAddress());
+        var requestMemory = memory.total(MemoryBudgets.Budget.REQUESTS);
         for (var loop : loops) {
-            queues.put(
-                    loop,
-                    new LoopQueues(
-                            loop,
-                            memory.total(MemoryBudgets.Budget.REQUESTS),
-                            this::isMemoryScarce,
-                            system.settings().config()));
+            queues.put(loop, new LoopQueues(loop, requestMemory, this::isMemoryScarce, systemConfig));
         }
         this.memory = memory;
         this.limits = limits;
@@ -222,8 +217,7 @@ public final class ClientPort {
 
     /** Returns whether connections with waiting requests should slow down their clients. */
     boolean isMemoryScarce() {
-        var all = memory.total(MemoryBudgets.Budget.CONNECTIONS);
-        return all.usedBytes() > all.limitBytes() / 2;
+        return connectionMemory.usedBytes() > connectionMemory.limitBytes() / 2;
     }
 
     /** Returns the number of open connections. */
