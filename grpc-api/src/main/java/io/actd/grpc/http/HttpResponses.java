@@ -6,22 +6,19 @@ import static org.apache.pekko.http.javadsl.server.Directives.get;
 
 import com.google.common.base.Splitter;
 import com.google.common.html.HtmlEscapers;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Builds the responses that the HTTP endpoints have in common. */
 public final class HttpResponses {
-    static final ContentType JSON_UTF8 = type("application/json; charset=utf-8");
-
     private static final HttpHeader NO_SNIFFING = RawHeader.create("X-Content-Type-Options", "nosniff");
     private static final ContentType TEXT = type("text/plain; charset=utf-8");
     private static final ContentType HTML = type("text/html; charset=utf-8");
@@ -41,12 +38,12 @@ public final class HttpResponses {
                 .toContentType();
     }
 
-    static HttpResponse text(int status, String body) {
-        return HttpResponse.create().withStatus(status).withEntity(entity(TEXT, body));
+    static HttpResponse of(int status, ContentType type, String body) {
+        return HttpResponse.create().withStatus(status).withEntity(type, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static org.apache.pekko.http.javadsl.model.HttpEntity.Strict entity(ContentType type, String body) {
-        return HttpEntities.create(type, body.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+    static HttpResponse text(int status, String body) {
+        return of(status, TEXT, body);
     }
 
     /** Returns plain text that browsers must not interpret as another type. */
@@ -55,11 +52,7 @@ public final class HttpResponses {
     }
 
     static HttpResponse json(String body) {
-        return json(ContentTypes.APPLICATION_JSON, body);
-    }
-
-    static HttpResponse json(ContentType type, String body) {
-        return HttpResponse.create().withEntity(entity(type, body));
+        return of(200, ContentTypes.APPLICATION_JSON, body);
     }
 
     /** Returns the response to a path that nothing serves. */
@@ -79,12 +72,10 @@ public final class HttpResponses {
 
     /** Returns a temporary redirect; with {@code withLink}, the body has an HTML link. */
     public static HttpResponse redirect(String location, boolean withLink) {
-        var redirect = HttpResponse.create()
-                .withStatus(StatusCodes.TEMPORARY_REDIRECT)
-                .addHeader(RawHeader.create("Location", location));
-        return withLink
-                ? redirect.withEntity(entity(HTML, "<a href=\"" + escaped(location) + "\">Temporary Redirect</a>.\n\n"))
-                : redirect;
+        var redirect = withLink
+                ? of(307, HTML, "<a href=\"" + escaped(location) + "\">Temporary Redirect</a>.\n\n")
+                : HttpResponse.create().withStatus(307);
+        return redirect.addHeader(RawHeader.create("Location", location));
     }
 
     /** Escapes HTML with the entities that Go uses. */

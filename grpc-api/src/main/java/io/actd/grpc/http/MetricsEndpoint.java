@@ -16,6 +16,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** {@code /metrics}: Prometheus text, or protobuf if the client asks for it; compressed if the client accepts that. */
 record MetricsEndpoint(ApiMetrics metrics) {
+    private static final ContentType JSON_UTF8 = HttpResponses.type("application/json; charset=utf-8");
     private static final ContentType PROMETHEUS =
             HttpResponses.type("text/plain; version=0.0.4; charset=utf-8; escaping=underscores");
 
@@ -48,8 +49,9 @@ record MetricsEndpoint(ApiMetrics metrics) {
             collections += collector.getCollectionCount();
             pauseMillis += collector.getCollectionTime();
         }
-        return HttpResponses.json(
-                HttpResponses.JSON_UTF8,
+        return HttpResponses.of(
+                200,
+                JSON_UTF8,
                 "{\"memstats\":{\"Alloc\":%d,\"HeapAlloc\":%d,\"HeapSys\":%d,\"Sys\":%d,\"NumGC\":%d,\"PauseTotalNs\":%d}}\n"
                         .formatted(
                                 heap.getUsed(),
