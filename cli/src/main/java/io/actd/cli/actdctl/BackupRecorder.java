@@ -12,6 +12,7 @@ import io.actd.grpc.client.RpcException;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.ResponseHeader;
+import io.grpc.Status.Code;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -174,7 +175,7 @@ final class BackupRecorder {
         try {
             Thread.sleep(millis);
         } catch (InterruptedException e) {
-            throw new RpcException(RpcException.CANCELLED, "interrupted");
+            throw new RpcException(Code.CANCELLED, "interrupted");
         }
     }
 

@@ -12,6 +12,7 @@ import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.MaintenanceGrpc;
+import io.grpc.Status.Code;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -137,7 +138,7 @@ final class BackupSnapshotter {
             log.accept("failed to save a snapshot: " + reason + "; retrying");
             snapshotDue = Instant.now().plus(isServer ? SHORT_RETRY_DELAY : LONG_RETRY_DELAY);
         } catch (InterruptedException e) {
-            throw new RpcException(RpcException.CANCELLED, "interrupted");
+            throw new RpcException(Code.CANCELLED, "interrupted");
         }
     }
 

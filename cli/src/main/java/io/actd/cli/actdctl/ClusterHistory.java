@@ -14,6 +14,7 @@ import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.RevisionAtRequest;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status.Code;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,7 +57,7 @@ record ClusterHistory(ClientCommand command) implements History {
             return page.setMore(true).build();
         } catch (RpcException e) {
             // Learners and etcd before 3.7 do not serve RangeStream.
-            if (e.code() != RpcException.UNIMPLEMENTED && !e.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
+            if (e.code() != Code.UNIMPLEMENTED && !e.is(EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
                 throw e;
             }
             return command.call(
@@ -105,7 +106,7 @@ record ClusterHistory(ClientCommand command) implements History {
             }
             return response.getRevision();
         } catch (RpcException e) {
-            if (e.code() != RpcException.UNIMPLEMENTED) throw e;
+            if (e.code() != Code.UNIMPLEMENTED) throw e;
             throw CommandException.error(
                     "this server is not actd and does not record times: give a revision, or use --backup");
         }

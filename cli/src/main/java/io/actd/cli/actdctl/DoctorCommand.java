@@ -12,6 +12,7 @@ import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.DiagnoseResponse;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.Finding;
+import io.grpc.Status.Code;
 import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class DoctorCommand extends ClientCommand {
 
     /** A server without the method is etcd. That is an error of the operator, and not a finding about the cluster. */
     private static void requireActd(Future<DiagnoseResponse> call) {
-        if (call.exceptionNow() instanceof RpcException e && e.code() == RpcException.UNIMPLEMENTED) throw e;
+        if (call.exceptionNow() instanceof RpcException e && e.code() == Code.UNIMPLEMENTED) throw e;
     }
 
     private static boolean lacksLeader(DiagnoseResponse response) {

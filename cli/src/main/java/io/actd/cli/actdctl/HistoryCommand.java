@@ -14,6 +14,7 @@ import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.mvcc.KeyValue;
+import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -71,7 +72,7 @@ final class HistoryCommand extends ClientCommand {
         try {
             revision = printWithTimes(cluster, key, new PointInTime.Revision(revision));
         } catch (RpcException e) {
-            if (e.code() != RpcException.UNIMPLEMENTED && !e.is(EtcdError.NOT_CAPABLE)) throw e;
+            if (e.code() != Code.UNIMPLEMENTED && !e.is(EtcdError.NOT_CAPABLE)) throw e;
         }
         while (printed < limit) {
             var change = revision == 0 ? null : lastChange(key, revision);

@@ -6,6 +6,8 @@ import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.ServerNames;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.Status.Code;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -60,9 +62,10 @@ record Http1Client(URI endpoint, RpcClient.Settings settings) {
             var response = send(post("/" + method.getFullMethodName(), message, token));
             var code = response.fields.getInt("grpc-status");
             if (code == null) throw new IOException("the response has no gRPC status");
-            if (code != RpcException.OK) {
+            var status = Status.fromCodeValue(code);
+            if (!status.isOk()) {
                 var text = response.fields.get("grpc-message", "").replace("+", "%2B"); // a plus is not a space here
-                throw new RpcException(code, URLDecoder.decode(text, StandardCharsets.UTF_8));
+                throw new RpcException(status.getCode(), URLDecoder.decode(text, StandardCharsets.UTF_8));
             }
             return method.parseResponse(response.body.substring(PREFIX_BYTES).newInput());
         } catch (IOException e) {
@@ -110,7 +113,7 @@ record Http1Client(URI endpoint, RpcClient.Settings settings) {
         } catch (TimeoutException e) {
             throw RpcException.timeout();
         } catch (InterruptedException e) {
-            throw new RpcException(RpcException.CANCELLED, "interrupted");
+            throw new RpcException(Code.CANCELLED, "interrupted");
         } finally {
             channel.close();
         }

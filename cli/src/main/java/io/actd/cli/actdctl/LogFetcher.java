@@ -6,6 +6,7 @@ import io.actd.grpc.client.RpcException;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
+import io.grpc.Status.Code;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches a cluster's log entries for one series of a backup, without gaps, from any member. Not thread-safe. */
@@ -32,7 +33,7 @@ final class LogFetcher {
             var end = read(client, ReadLogRequest.newBuilder());
             return new LogFetcher(end, null, end.getAppliedRevision());
         } catch (RpcException e) {
-            if (e.code() == RpcException.UNIMPLEMENTED) return null;
+            if (e.code() == Code.UNIMPLEMENTED) return null;
             throw e;
         }
     }

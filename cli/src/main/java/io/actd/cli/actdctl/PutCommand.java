@@ -11,6 +11,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.QuotaListRequest;
+import io.grpc.Status.Code;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ final class PutCommand extends ClientCommand {
         try {
             call(ExtensionGrpc.getQuotaListMethod(), QuotaListRequest.getDefaultInstance());
         } catch (RpcException e) {
-            if (e.code() == RpcException.UNIMPLEMENTED) {
+            if (e.code() == Code.UNIMPLEMENTED) {
                 throw CommandException.error("the server does not support --ttl and --sequential: they need actd");
             }
             // The put itself waits until a new cluster has decided its version.

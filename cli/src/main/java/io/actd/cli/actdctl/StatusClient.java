@@ -7,6 +7,7 @@ import io.actd.protocol.api.AuthenticateResponse;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status.Code;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.Optional;
@@ -52,7 +53,7 @@ record StatusClient(RpcClient.Settings settings) {
             return Optional.of(call.apply(request.build()).getToken());
         } catch (RpcException e) {
             if (e.is(EtcdError.AUTH_NOT_ENABLED)) return Optional.empty();
-            if (e.code() == RpcException.UNIMPLEMENTED) throw e; // the server is etcd
+            if (e.code() == Code.UNIMPLEMENTED) throw e; // the server is etcd
             throw new RpcClient.AuthenticationException(e);
         }
     }

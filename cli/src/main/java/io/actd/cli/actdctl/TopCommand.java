@@ -9,6 +9,7 @@ import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.extension.PrefixUsage;
 import io.actd.protocol.extension.UsageRequest;
+import io.grpc.Status.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -128,7 +129,7 @@ final class TopCommand extends ClientCommand {
                 poll(client, prefix, everyNanos);
                 if (once) return;
             } catch (RpcException e) {
-                if (!started || e.code() != RpcException.UNAVAILABLE) throw e;
+                if (!started || e.code() != Code.UNAVAILABLE) throw e;
                 if (screen == null) printError(e.text() + "; retrying");
                 else screen.show(List.of("retrying; press q to quit", e.text()));
             }

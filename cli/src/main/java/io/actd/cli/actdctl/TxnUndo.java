@@ -21,6 +21,7 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
+import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -147,7 +148,7 @@ final class TxnUndo implements AutoCloseable {
                 .filter(this::isStale)
                 .findFirst()
                 .map(compare -> ": " + GoText.quote(compare.getKey()) + " has changed");
-        throw new RpcException(EtcdError.UNDO_CONFLICT.code(), EtcdError.UNDO_CONFLICT.text() + key.orElse(""));
+        throw new RpcException(Code.ABORTED, EtcdError.UNDO_CONFLICT.text() + key.orElse(""));
     }
 
     private boolean isStale(Compare compare) {

@@ -12,6 +12,7 @@ import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.grpc.Status.Code;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -152,7 +153,7 @@ final class WatchCommand extends ClientCommand {
                     if (unseen != null && wanted) printEvents(unseen);
                 }
             } catch (RpcException e) {
-                if (e.code() != RpcException.UNAVAILABLE || !(started || EtcdError.isRefusal(e.text()))) throw e;
+                if (e.code() != Code.UNAVAILABLE || !(started || EtcdError.isRefusal(e.text()))) throw e;
             } catch (RpcClient.AuthenticationException e) {
                 if (!e.isUnanswered() || !started) throw e;
             }

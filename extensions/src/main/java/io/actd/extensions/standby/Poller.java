@@ -9,6 +9,7 @@ import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.statemachine.lease.LeaseTable;
+import io.grpc.Status.Code;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ record Poller(LocalMember member, SourceClient source, UpdateProposer proposer) 
             var status = source.client().call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
             return status.getEnabled() != own.enabled() || status.getAuthRevision() != own.revision();
         } catch (RpcException e) {
-            if (e.code() != RpcException.UNIMPLEMENTED) throw e;
+            if (e.code() != Code.UNIMPLEMENTED) throw e;
             return ifUnknown;
         }
     }

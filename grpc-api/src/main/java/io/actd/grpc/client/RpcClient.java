@@ -7,6 +7,7 @@ import io.actd.protocol.api.AuthenticateRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status.Code;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
@@ -134,7 +135,7 @@ public final class RpcClient implements AutoCloseable {
     private static <R> R response(RpcStream<?, R> stream, Duration timeout) {
         long nanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
         var response = stream.next(nanos);
-        if (response == null) throw new RpcException(RpcException.UNKNOWN, "no response");
+        if (response == null) throw new RpcException(Code.UNKNOWN, "no response");
         stream.next(nanos);
         return response;
     }
@@ -228,7 +229,7 @@ public final class RpcClient implements AutoCloseable {
         try {
             return connectInterruptibly(fallback);
         } catch (InterruptedException e) {
-            throw new RpcException(RpcException.CANCELLED, "interrupted");
+            throw new RpcException(Code.CANCELLED, "interrupted");
         }
     }
 
@@ -261,7 +262,7 @@ public final class RpcClient implements AutoCloseable {
                 if (result.isPresent()) return result;
             }
             if (!retryable || System.nanoTime() + RETRY_DELAY_MILLIS * 1_000_000 - deadline > 0) {
-                throw new RpcException(RpcException.UNAVAILABLE, reason, cause);
+                throw new RpcException(Code.UNAVAILABLE, reason, cause);
             }
             Thread.sleep(RETRY_DELAY_MILLIS);
         }

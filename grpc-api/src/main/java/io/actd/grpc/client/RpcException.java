@@ -3,49 +3,41 @@ package io.actd.grpc.client;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.TlsErrors;
 import io.grpc.Status;
+import io.grpc.Status.Code;
 import java.net.ConnectException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A failed call, with its gRPC status code and description. */
 public final class RpcException extends RuntimeException {
-    // The gRPC status codes that commands distinguish.
-    public static final int OK = 0;
-    public static final int CANCELLED = 1;
-    public static final int UNKNOWN = 2;
-    public static final int DEADLINE_EXCEEDED = 4;
-    public static final int UNIMPLEMENTED = 12;
-    public static final int UNAVAILABLE = 14;
-
     static final TlsErrors TLS_ERRORS = new TlsErrors("--cacert", "--cert and --key");
 
-    private final int code;
+    private final Code code;
 
     /** Creates an exception, without a stack trace, for a failure detected by the client. */
-    public RpcException(int code, String text) {
+    public RpcException(Code code, String text) {
         this(code, text, null);
     }
 
-    RpcException(int code, String text, @Nullable Throwable cause) {
+    RpcException(Code code, String text, @Nullable Throwable cause) {
         super(text, cause, false, false);
         this.code = code;
     }
 
     /** Returns the error for a deadline that has passed, with the text that Go's clients print. */
     public static RpcException timeout() {
-        return new RpcException(DEADLINE_EXCEEDED, "context deadline exceeded");
+        return new RpcException(Code.DEADLINE_EXCEEDED, "context deadline exceeded");
     }
 
     /**
-     * Converts the status of a call. A broken connection or a reset stream is {@link #UNAVAILABLE}, so that watches
+     * Converts the status of a call. A broken connection or a reset stream is {@link Code#UNAVAILABLE}, so that watches
      * resume after it.
      */
     static RpcException of(Status status) {
         var cause = status.getCause();
-        if (cause != null) return new RpcException(UNAVAILABLE, advice(cause), cause);
+        if (cause != null) return new RpcException(Code.UNAVAILABLE, advice(cause), cause);
         var text = Objects.requireNonNullElse(status.getDescription(), "");
-        return new RpcException(
-                text.startsWith("RST_STREAM") ? UNAVAILABLE : status.getCode().value(), text);
+        return new RpcException(text.startsWith("RST_STREAM") ? Code.UNAVAILABLE : status.getCode(), text);
     }
 
     private static String advice(Throwable cause) {
@@ -58,10 +50,10 @@ public final class RpcException extends RuntimeException {
 
     /** Returns whether the server has not answered, so that a retry may succeed later or at another endpoint. */
     public boolean isUnanswered() {
-        return code == UNAVAILABLE || code == DEADLINE_EXCEEDED;
+        return code == Code.UNAVAILABLE || code == Code.DEADLINE_EXCEEDED;
     }
 
-    public int code() {
+    public Code code() {
         return code;
     }
 

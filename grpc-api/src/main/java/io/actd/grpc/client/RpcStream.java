@@ -7,6 +7,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -111,9 +112,9 @@ public final class RpcStream<Q, R> implements AutoCloseable {
                 if (next.pushback == null || !retry(next.pushback)) status = next.status;
             }
         } catch (InterruptedException e) {
-            throw new RpcException(RpcException.CANCELLED, "interrupted");
+            throw new RpcException(Code.CANCELLED, "interrupted");
         }
-        if (status.code() == RpcException.OK) return null;
+        if (status.code() == Code.OK) return null;
         throw status;
     }
 
@@ -121,10 +122,10 @@ public final class RpcStream<Q, R> implements AutoCloseable {
     public @Nullable R poll(long timeoutNanos) {
         try {
             var response = next(timeoutNanos);
-            if (response == null) throw new RpcException(RpcException.UNAVAILABLE, "the server closed the stream");
+            if (response == null) throw new RpcException(Code.UNAVAILABLE, "the server closed the stream");
             return response;
         } catch (RpcException e) {
-            if (status == null && e.code() == RpcException.DEADLINE_EXCEEDED) return null;
+            if (status == null && e.code() == Code.DEADLINE_EXCEEDED) return null;
             throw e;
         }
     }

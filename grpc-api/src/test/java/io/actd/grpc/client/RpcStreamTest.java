@@ -16,6 +16,7 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.Status.Code;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
@@ -86,7 +87,7 @@ class RpcStreamTest {
             assertNull(stream.poll(0));
             stream.send(RangeRequest.getDefaultInstance(), true);
             var failure = assertThrows(RpcException.class, () -> stream.poll(TIMEOUT.toNanos()));
-            assertEquals(RpcException.DEADLINE_EXCEEDED, failure.code());
+            assertEquals(Code.DEADLINE_EXCEEDED, failure.code());
         } finally {
             server.shutdownNow();
         }
