@@ -53,13 +53,14 @@ class ConsumerIT {
 
         var newerPekko = dependency("org.apache.pekko", "pekko-cluster-typed_2.13", "1.7.1");
         projects.create("mixed", node + newerPekko);
-        projects.write(
-                "mixed" + MAIN,
-                template(
-                        "Embedded",
-                        "try {" + embedded
-                                + "} catch (io.actd.node.server.StartupException e) {"
-                                + " System.out.println(e.getMessage()); }"));
+        var printsFailure = template(
+                "Embedded",
+                "try {" + embedded
+                        + "} catch (io.actd.node.server.StartupException e) { System.out.println(e.getMessage()); }");
+        projects.write("mixed" + MAIN, printsFailure);
+
+        projects.create("no-management", node);
+        projects.write("no-management" + MAIN, printsFailure);
 
         // Without the BOM, this library would give the application mixed versions.
         projects.create("library", newerPekko);
@@ -194,6 +195,12 @@ class ConsumerIT {
     void embeddedBesideAnotherPekkoVersion_failsWithTheRemedyAndExits() throws Exception {
         var output = projects.runMain("mixed", "-Dport=" + Ports.free());
         assertTrue(output.contains("<artifactId>pekko-bom_2.13</artifactId><version>1.7.1</version>"), output);
+    }
+
+    @Test
+    void managementUrlsWithoutTheirLibrary_failWithTheRemedyAndExit() throws Exception {
+        var output = projects.runMain("no-management", "-Dport=" + Ports.free(), "-Doptional.features=true");
+        assertTrue(output.contains("add the dependency org.apache.pekko:pekko-management-cluster-http_2.13"), output);
     }
 
     @Test

@@ -17,12 +17,21 @@ import org.apache.pekko.management.javadsl.PekkoManagement;
 final class ManagementRoutes {
     private ManagementRoutes() {}
 
-    static Route of(ActorSystem<?> member, PekkoCluster cluster) {
-        // The library is optional. Linking it here fails the start without it, and not the first request.
-        Function<Cluster, Route> routes = ClusterHttpManagementRoutes::readOnly;
+    static Route of(ActorSystem<?> member, PekkoCluster cluster) throws StartupException {
+        var routes = clusterRoutes();
         var view = Directives.extractRequest(
                 request -> cluster.current().map(Cluster::get).map(routes).orElseGet(ManagementRoutes::unavailable));
         return PekkoManagement.get(member).getRoutes().orElse(view);
+    }
+
+    /** Links the optional library, so that its absence fails the start, and not the first request. */
+    private static Function<Cluster, Route> clusterRoutes() throws StartupException {
+        try {
+            return ClusterHttpManagementRoutes::readOnly;
+        } catch (NoClassDefFoundError e) {
+            var library = "org.apache.pekko:pekko-management-cluster-http_2.13";
+            throw new StartupException("--listen-management-urls needs a library: add the dependency " + library, e);
+        }
     }
 
     private static Route unavailable() {
