@@ -121,10 +121,10 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
 
     private static TlsContext context(NodeConfig config, String side, TlsSettings settings, List<String> hosts)
             throws TlsException {
-        if (!settings.selfSigned()) return TlsContext.open(settings);
+        if (!settings.selfSigned()) return new TlsContext(settings);
         var directory = config.dataDir().resolve("fixtures").resolve(side);
         int years = Math.clamp(config.flags().number("self-signed-cert-validity"), 1, 1000);
-        return TlsContext.open(settings.with(SelfSignedCertificate.loadOrCreate(directory, hosts, years)));
+        return new TlsContext(settings.with(SelfSignedCertificate.loadOrCreate(directory, hosts, years)));
     }
 
     /**

@@ -80,7 +80,12 @@ public final class TlsContext {
     private @Nullable List<String> rejectedStamp;
     private long warnedNanos;
 
-    private TlsContext(TlsSettings settings) throws TlsException {
+    /**
+     * Loads the files that the settings name.
+     *
+     * @throws TlsException if a file is missing, malformed or expired, or a key does not match its certificate
+     */
+    public TlsContext(TlsSettings settings) throws TlsException {
         this.settings = settings;
         this.watched = Stream.concat(
                         Stream.of(settings.certificate(), settings.outgoing())
@@ -91,15 +96,6 @@ public final class TlsContext {
                 .toList();
         this.loadedStamp = stamp(watched);
         this.loaded = load(keys(settings.certificate()), keys(settings.outgoing()), trustedCa(), revocations());
-    }
-
-    /**
-     * Loads the files that the settings name.
-     *
-     * @throws TlsException if a file is missing, malformed or expired, or a key does not match its certificate
-     */
-    public static TlsContext open(TlsSettings settings) throws TlsException {
-        return new TlsContext(settings);
     }
 
     private static @Nullable KeyMaterial keys(Optional<TlsSettings.KeyFiles> files) throws TlsException {

@@ -79,7 +79,7 @@ class PeerSecretTest {
                 () -> {
                     var files = SelfSignedCertificate.loadOrCreate(
                             Files.createTempDirectory(dir, "tls"), List.of("127.0.0.1"), 1);
-                    return TlsContext.open(NodeConfig.parse(Map.of("peer-auto-tls", "true"))
+                    return new TlsContext(NodeConfig.parse(Map.of("peer-auto-tls", "true"))
                             .security()
                             .peers()
                             .with(files));

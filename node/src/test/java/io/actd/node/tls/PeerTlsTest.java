@@ -62,7 +62,7 @@ class PeerTlsTest {
         return new TcpNetwork(
                 new PeerMetrics() {},
                 environment,
-                new PeerTls(() -> TlsContext.open(settings), () -> List.of("member.test"), PeerSecret.NONE),
+                new PeerTls(() -> new TlsContext(settings), () -> List.of("member.test"), PeerSecret.NONE),
                 PekkoCluster.NONE,
                 urls -> {});
     }

@@ -105,8 +105,8 @@ class TlsContextTest {
 
     @Test
     void mutualTls_authenticatesBothSides() throws Exception {
-        var server = TlsContext.open(settings("server")).server();
-        var client = TlsContext.open(settings("client")).client("node7.example.com", 1);
+        var server = new TlsContext(settings("server")).server();
+        var client = new TlsContext(settings("client")).client("node7.example.com", 1);
         assertEquals(
                 "CN=server", handshake(client, server).getSubjectX500Principal().getName());
         var presented = (X509Certificate) server.getSession().getPeerCertificates()[0];
@@ -116,7 +116,7 @@ class TlsContextTest {
 
     @Test
     void hostWithoutADot_isSentAsServerName() throws Exception {
-        var context = TlsContext.open(settings("client"));
+        var context = new TlsContext(settings("client"));
         assertEquals(
                 List.of(new SNIHostName("etcd-0")),
                 context.client("etcd-0", 1).getSSLParameters().getServerNames());
@@ -130,26 +130,26 @@ class TlsContextTest {
         var lines = new ListAppender<ILoggingEvent>();
         lines.start();
         ((Logger) LoggerFactory.getLogger(CertificateVerifier.class)).addAppender(lines);
-        var server = TlsContext.open(settings("server"));
-        var client = TlsContext.open(settings("client"));
+        var server = new TlsContext(settings("server"));
+        var client = new TlsContext(settings("client"));
         assertThrows(SSLException.class, () -> handshake(client.client("example.org", 1), server.server()));
         new TestCa(directory, "other-ca.crt").issue("stranger", "alice", "127.0.0.1");
-        var untrusted = TlsContext.open(settings("stranger"));
+        var untrusted = new TlsContext(settings("stranger"));
         assertThrows(SSLException.class, () -> handshake(untrusted.client("127.0.0.1", 1), server.server()));
         assertTrue(lines.list.getFirst().getMessage().startsWith("rejected connection"), lines.list.toString());
     }
 
     @Test
     void allowedNames_rejectOtherCertificates() throws Exception {
-        var client = TlsContext.open(settings("client"));
+        var client = new TlsContext(settings("client"));
         for (var allowed : List.of(
                 allowingOnly(List.of("alice"), List.of()),
                 allowingOnly(List.of(), List.of("x", "alice.example.com")))) {
-            handshake(client.client("127.0.0.1", 1), TlsContext.open(allowed).server());
+            handshake(client.client("127.0.0.1", 1), new TlsContext(allowed).server());
         }
         for (var others :
                 List.of(allowingOnly(List.of("bob"), List.of()), allowingOnly(List.of(), List.of("bob.example.com")))) {
-            var server = TlsContext.open(others).server();
+            var server = new TlsContext(others).server();
             assertThrows(SSLException.class, () -> handshake(client.client("127.0.0.1", 1), server));
         }
     }
@@ -159,14 +159,14 @@ class TlsContextTest {
     void certificateRevoked_nextConnectionIsRejected(String corruptFile) throws Exception {
         ca.revoke("crl.der", 99);
         var all = settings("server");
-        var server = TlsContext.open(new TlsSettings(
+        var server = new TlsContext(new TlsSettings(
                 all.certificate(),
                 all.outgoing(),
                 new TlsSettings.Trust(
                         all.trust().trustedCa(), true, Optional.of(directory.resolve("crl.der")), List.of(), List.of()),
                 false,
                 ANY));
-        var client = TlsContext.open(settings("client"));
+        var client = new TlsContext(settings("client"));
         handshake(client.client("127.0.0.1", 1), server.server());
         Files.delete(directory.resolve("crl.der"));
         Files.writeString(directory.resolve(corruptFile), "damaged");
@@ -176,8 +176,8 @@ class TlsContextTest {
 
     @Test
     void renewedCertificate_isUsedOnceItsKeyMatches() throws Exception {
-        var server = TlsContext.open(settings("server"));
-        var client = TlsContext.open(settings("client"));
+        var server = new TlsContext(settings("server"));
+        var client = new TlsContext(settings("client"));
         ca.issue("renewed", "renewed", "127.0.0.1");
         replace("renewed.crt", "server.crt"); // the key comes later
         assertEquals(
@@ -203,9 +203,9 @@ class TlsContextTest {
     @Tag("slow")
     void keysOfAllKinds_areRead(String algorithm, int bits, boolean pkcs8) throws Exception {
         ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8, "127.0.0.1");
-        var client = TlsContext.open(settings("client"));
+        var client = new TlsContext(settings("client"));
         handshake(
-                client.client("127.0.0.1", 1), TlsContext.open(settings("kind")).server());
+                client.client("127.0.0.1", 1), new TlsContext(settings("kind")).server());
     }
 
     private static SSLEngine clientPort(TlsContext context) {
@@ -216,8 +216,8 @@ class TlsContextTest {
     @CsvSource({"RSA,2048,true", "EC,384,true", "EC,521,false", "Ed25519,0,false"})
     void clientPort_usesOpenSslForTheKeysThatItSupports(String algorithm, int bits, boolean openSsl) throws Exception {
         ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true, "127.0.0.1");
-        var client = TlsContext.open(settings("client"));
-        var server = TlsContext.open(settings("kind"));
+        var client = new TlsContext(settings("client"));
+        var server = new TlsContext(settings("kind"));
         assertEquals(openSsl, server.clientPort(ListenEndpoint.ALPN) instanceof OpenSslContext);
         for (int i = 0; i < 2; i++) { // the second one may resume the session
             var engine = clientPort(server);
@@ -238,7 +238,7 @@ class TlsContextTest {
         ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true);
         var member = open(settings("server").trust(), version, TlsSettings.Provider.AUTO);
         for (var engine : List.of(clientPort(member), member.server())) {
-            handshake(TlsContext.open(settings("kind")).client("127.0.0.1", 1), engine);
+            handshake(new TlsContext(settings("kind")).client("127.0.0.1", 1), engine);
             assertEquals("CN=kind", engine.getSession().getPeerPrincipal().getName());
         }
     }
@@ -255,7 +255,7 @@ class TlsContextTest {
     private TlsContext open(TlsSettings.Trust trust, String version, TlsSettings.Provider provider)
             throws TlsException {
         var protocol = new TlsSettings.Protocol(List.of(version), List.of(), provider);
-        return TlsContext.open(new TlsSettings(files("server"), Optional.empty(), trust, false, protocol));
+        return new TlsContext(new TlsSettings(files("server"), Optional.empty(), trust, false, protocol));
     }
 
     /** The first value is the size of the key: BoringSSL serves the client port for 256 bits, the JDK for 521. */
@@ -276,7 +276,7 @@ class TlsContextTest {
         new TestCa(elsewhere, "ca.crt");
         Files.move(elsewhere.resolve("ca.crt"), directory.resolve("namesake.crt"));
         write("leaf.crt", pem(content.split(" ")));
-        var context = TlsContext.open(settings("leaf"));
+        var context = new TlsContext(settings("leaf"));
         assertEquals(bits == 256, context.clientPort(ListenEndpoint.ALPN) instanceof OpenSslContext);
         handshake(context.client("127.0.0.1", 1), context.server());
         handshake(context.client("127.0.0.1", 1), clientPort(context));
@@ -286,16 +286,16 @@ class TlsContextTest {
     void untrustedLeafFollowedByTrustedCertificates_isRejected() throws Exception {
         new TestCa(directory, "other.crt").issue("stranger", "alice", "127.0.0.1");
         write("stranger.crt", pem("stranger", "client", "ca", "other"));
-        assertRejected(TlsContext.open(settings("stranger")), TlsContext.open(settings("server")));
+        assertRejected(new TlsContext(settings("stranger")), new TlsContext(settings("server")));
     }
 
     @Test
     void caFileChanged_appliesToTheNextConnectionInBothDirections() throws Exception {
-        var member = TlsContext.open(settings("server"));
+        var member = new TlsContext(settings("server"));
         new TestCa(directory, "next.crt").issue("renewed", "renewed", "127.0.0.1");
         write("both.crt", pem("ca", "next"));
-        var old = TlsContext.open(settings("server", "both.crt"));
-        var renewed = TlsContext.open(settings("renewed", "both.crt"));
+        var old = new TlsContext(settings("server", "both.crt"));
+        var renewed = new TlsContext(settings("renewed", "both.crt"));
         assertRejected(renewed, member);
         write("ca.crt", pem("both"));
         assertAccepted(renewed, member);
@@ -309,8 +309,8 @@ class TlsContextTest {
     void caFileBrokenOrHalfWritten_keepsTheLastGoodOne() throws Exception {
         new TestCa(directory, "next.crt");
         write("good.crt", pem("ca"));
-        var member = TlsContext.open(settings("server"));
-        var other = TlsContext.open(settings("server", "good.crt"));
+        var member = new TlsContext(settings("server"));
+        var other = new TlsContext(settings("server", "good.crt"));
         var next = pem("next");
         var good = pem("good");
         for (var broken : List.of(
@@ -343,7 +343,7 @@ class TlsContextTest {
         for (var keys : List.of(TestCa.keys("RSA", 2048), TestCa.keys("EC", 256))) {
             sub.issue("server", "server", Duration.ofDays(1), keys, true, "127.0.0.1");
             write("server.crt", pem("server", "sub"));
-            var other = TlsContext.open(settings("server"));
+            var other = new TlsContext(settings("server"));
             for (var version : List.of("TLSv1.2", "TLSv1.3")) {
                 assertAccepted(other, open(settings("server").trust(), version, TlsSettings.Provider.AUTO));
                 var anybody = new TlsSettings.Trust(Optional.empty(), false, Optional.empty(), List.of(), List.of());
@@ -357,21 +357,21 @@ class TlsContextTest {
     void extensionThatEtcdIgnores_waivesNoOtherCheck(Extension extension) throws Exception {
         var member = open(settings("server").trust(), "TLSv1.3", TlsSettings.Provider.AUTO);
         ca.withExtensions(extension).issue("valid", "alice", "127.0.0.1");
-        var valid = TlsContext.open(settings("valid"));
+        var valid = new TlsContext(settings("valid"));
         assertAccepted(valid, member);
         assertThrows(SSLException.class, () -> handshake(member.client("example.org", 4), valid.server()));
-        var onlyBob = TlsContext.open(allowingOnly(List.of("bob"), List.of()));
+        var onlyBob = new TlsContext(allowingOnly(List.of("bob"), List.of()));
         assertThrows(SSLException.class, () -> handshake(valid.client("127.0.0.1", 5), onlyBob.server()));
 
         new TestCa(directory, "forged.crt", "CN=ca.crt")
                 .withExtensions(extension)
                 .issue("stranger", "alice", "127.0.0.1");
         write("stranger.crt", pem("stranger", "forged"));
-        assertRejected(TlsContext.open(settings("stranger")), member);
+        assertRejected(new TlsContext(settings("stranger")), member);
 
         ca.withExtensions(extension, TestCa.extendedKeyUsage(KeyPurposeId.id_kp_codeSigning))
                 .issue("signer", "alice", "127.0.0.1");
-        assertRejected(TlsContext.open(settings("signer")), member);
+        assertRejected(new TlsContext(settings("signer")), member);
 
         // A member does not load an expired certificate, so this one is passed to the trust manager.
         ca.withExtensions(extension).issue("expired", "alice", Duration.ofMinutes(-1), TestCa.keys("EC", 256), true);
@@ -387,7 +387,7 @@ class TlsContextTest {
         var named = new X509CertificateHolder(
                 Pem.certificates(directory.resolve("ca.crt")).getFirst().getEncoded());
         ca.write("nameless.crt", withoutNames(named));
-        var error = assertThrows(TlsException.class, () -> TlsContext.open(settings("server", "nameless.crt")));
+        var error = assertThrows(TlsException.class, () -> new TlsContext(settings("server", "nameless.crt")));
         assertTrue(String.valueOf(error.getMessage()).contains("Create a CA with a subject"), error.getMessage());
     }
 
@@ -425,10 +425,10 @@ class TlsContextTest {
 
     @Test
     void clientPort_rejectsCertificatesThatAreNotAllowed() throws Exception {
-        var client = TlsContext.open(settings("client"));
+        var client = new TlsContext(settings("client"));
         handshake(
-                client.client("127.0.0.1", 1), clientPort(TlsContext.open(allowingOnly(List.of("alice"), List.of()))));
-        var server = clientPort(TlsContext.open(allowingOnly(List.of("bob"), List.of())));
+                client.client("127.0.0.1", 1), clientPort(new TlsContext(allowingOnly(List.of("alice"), List.of()))));
+        var server = clientPort(new TlsContext(allowingOnly(List.of("bob"), List.of())));
         assertThrows(SSLException.class, () -> handshake(client.client("127.0.0.1", 1), server));
     }
 
@@ -438,13 +438,13 @@ class TlsContextTest {
         var all = settings("server");
         var suite = CipherSuites.find("TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305").orElseThrow();
         var protocol = new TlsSettings.Protocol(List.of("TLSv1.2"), List.of(suite), provider);
-        var server = TlsContext.open(new TlsSettings(
+        var server = new TlsContext(new TlsSettings(
                 all.certificate(),
                 all.outgoing(),
                 new TlsSettings.Trust(all.trust().trustedCa(), true, all.trust().crl(), List.of(), List.of()),
                 false,
                 protocol));
-        var client = TlsContext.open(settings("client")).client("127.0.0.1", 1);
+        var client = new TlsContext(settings("client")).client("127.0.0.1", 1);
         handshake(client, clientPort(server));
         assertEquals("TLSv1.2", client.getSession().getProtocol());
         assertEquals(
@@ -475,7 +475,7 @@ class TlsContextTest {
                 new TlsSettings.Trust(Optional.empty(), false, Optional.empty(), List.of(), List.of()),
                 true,
                 ANY);
-        var context = TlsContext.open(settings);
+        var context = new TlsContext(settings);
         handshake(context.client("anywhere", 1), context.server());
         // BoringSSL clients do not support P-521, which etcd uses.
         var key = (ECPublicKey) Pem.certificates(made.certificate()).getFirst().getPublicKey();
@@ -495,7 +495,7 @@ class TlsContextTest {
     }
 
     private void assertOpenFails(String name, String reason) {
-        var error = assertThrows(TlsException.class, () -> TlsContext.open(settings(name)));
+        var error = assertThrows(TlsException.class, () -> new TlsContext(settings(name)));
         assertTrue(String.valueOf(error.getMessage()).contains(reason), error.getMessage());
     }
 }
