@@ -14,7 +14,6 @@ import java.util.List;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
@@ -40,8 +39,7 @@ final class SecretTls {
         try {
             var keys = SelfSignedCertificate.generateKeys();
             var material = new KeyMaterial(keys.getPrivate(), List.of(certificate(keys, secret)));
-            context = SSLContext.getInstance("TLS");
-            context.init(material.managers(), new TrustManager[] {new Verifier(secret)}, null);
+            context = TlsContext.context(material, new Verifier(secret));
         } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
             throw new IllegalStateException("cannot create a certificate for the peer secret", e);
         }

@@ -26,10 +26,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -55,15 +55,17 @@ public final class TlsContext {
      * certificates.
      *
      * @param outgoing null if both roles present the same certificate
+     * @param clientPorts filled lazily, because peers do not need the native library
      */
     private record Loaded(
             @Nullable KeyMaterial own,
             @Nullable KeyMaterial outgoing,
             List<X509Certificate> trustedCa,
             @Nullable X509CRL revoked,
+            TrustManager trust,
             SSLContext serverContext,
-            Function<ApplicationProtocolConfig, SslContext> clientPorts,
-            SSLContext clientContext) {}
+            SSLContext clientContext,
+            Map<ApplicationProtocolConfig, SslContext> clientPorts) {}
 
     private interface Loader<T> {
         @Nullable
@@ -120,39 +122,26 @@ public final class TlsContext {
             @Nullable X509CRL revoked)
             throws TlsException {
         try {
-            var trust = new TrustManager[] {new CertificateVerifier(settings, trustedCa, revoked)};
+            var trust = new CertificateVerifier(settings, trustedCa, revoked);
             var serverContext = context(own, trust);
             var clientContext = outgoing == null ? serverContext : context(outgoing, trust);
-            // Lazy, because peers do not need the native library.
-            var clientPorts = new ConcurrentHashMap<ApplicationProtocolConfig, SslContext>();
             return new Loaded(
-                    own,
-                    outgoing,
-                    trustedCa,
-                    revoked,
-                    serverContext,
-                    alpn -> clientPorts.computeIfAbsent(
-                            alpn, absent -> nettyContext(own, trustedCa, trust[0], serverContext, alpn)),
-                    clientContext);
+                    own, outgoing, trustedCa, revoked, trust, serverContext, clientContext, new ConcurrentHashMap<>());
         } catch (GeneralSecurityException | IOException e) {
             throw new TlsException("cannot set up TLS: " + e.getMessage(), e);
         }
     }
 
-    private SslContext nettyContext(
-            @Nullable KeyMaterial keys,
-            List<X509Certificate> trustedCa,
-            TrustManager trust,
-            SSLContext jdk,
-            ApplicationProtocolConfig alpn) {
+    private SslContext nettyContext(Loaded material, ApplicationProtocolConfig alpn) {
+        var keys = material.own();
         var protocol = settings.protocol();
         var clientAuth = requiresClientCertificates() ? ClientAuth.REQUIRE : ClientAuth.NONE;
-        if (keys != null && prefersOpenSsl() && isSupportedByOpenSsl(keys, trustedCa)) {
+        if (keys != null && prefersOpenSsl() && isSupportedByOpenSsl(keys, material.trustedCa())) {
             try {
                 return SslContextBuilder.forServer(keys.key(), keys.chain())
                         .keyStoreType(KeyMaterial.KEY_STORE_TYPE)
                         .sslProvider(SslProvider.OPENSSL)
-                        .trustManager(trust)
+                        .trustManager(material.trust())
                         .clientAuth(clientAuth)
                         .protocols(protocol.versions())
                         .ciphers(protocol.cipherSuites().isEmpty() ? null : protocol.cipherSuites())
@@ -164,9 +153,9 @@ public final class TlsContext {
                         .log("cannot use OpenSSL; using the JDK's TLS for clients");
             }
         }
-        var parameters = parameters(server(jdk));
+        var parameters = parameters(server(material.serverContext()));
         return new JdkSslContext(
-                jdk,
+                material.serverContext(),
                 false,
                 List.of(parameters.getCipherSuites()),
                 IdentityCipherSuiteFilter.INSTANCE,
@@ -205,10 +194,10 @@ public final class TlsContext {
                                         && ec.getParams().getOrder().bitLength() <= 384));
     }
 
-    private static SSLContext context(@Nullable KeyMaterial keys, TrustManager[] trust)
+    static SSLContext context(@Nullable KeyMaterial keys, TrustManager trust)
             throws GeneralSecurityException, IOException {
         var context = SSLContext.getInstance("TLS");
-        context.init(keys == null ? null : keys.managers(), trust, null);
+        context.init(keys == null ? null : keys.managers(), new TrustManager[] {trust}, null);
         return context;
     }
 
@@ -313,7 +302,8 @@ public final class TlsContext {
 
     /** Returns the context for a new connection to a client port, which offers these protocols. */
     public SslContext clientPort(ApplicationProtocolConfig alpn) {
-        return current().clientPorts().apply(alpn);
+        var material = current();
+        return material.clientPorts().computeIfAbsent(alpn, absent -> nettyContext(material, alpn));
     }
 
     /** Returns the engine for an incoming connection. */
