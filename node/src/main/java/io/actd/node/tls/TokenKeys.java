@@ -22,7 +22,6 @@ import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the keys that sign and verify JWTs (spec OP-118). */
 public final class TokenKeys {
@@ -67,25 +66,22 @@ public final class TokenKeys {
 
     private static PublicKey publicKey(Path file, PrivateKey own) throws TlsException {
         try {
-            var derived = derivePublicKey(PrivateKeyFactory.createKey(own.getEncoded()));
-            if (derived != null) {
-                return new JcaPEMKeyConverter()
-                        .getPublicKey(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(derived));
-            }
+            var derived = derivePublicKey(file, PrivateKeyFactory.createKey(own.getEncoded()));
+            return new JcaPEMKeyConverter()
+                    .getPublicKey(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(derived));
         } catch (IOException e) {
             throw new TlsException(file + ": malformed private key: " + e.getMessage(), e);
         }
-        throw new TlsException(file + ": unsupported key type for signing tokens");
     }
 
-    private static @Nullable AsymmetricKeyParameter derivePublicKey(AsymmetricKeyParameter own) {
+    private static AsymmetricKeyParameter derivePublicKey(Path file, AsymmetricKeyParameter own) throws TlsException {
         return switch (own) {
             case RSAPrivateCrtKeyParameters rsa ->
                 new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());
             case ECPrivateKeyParameters ec ->
                 new ECPublicKeyParameters(ec.getParameters().getG().multiply(ec.getD()), ec.getParameters());
             case Ed25519PrivateKeyParameters ed -> ed.generatePublicKey();
-            default -> null;
+            default -> throw new TlsException(file + ": unsupported key type for signing tokens");
         };
     }
 }
