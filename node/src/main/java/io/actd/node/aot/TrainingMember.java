@@ -85,7 +85,7 @@ final class TrainingMember implements AutoCloseable {
     }
 
     /** Returns a client for the TLS port, which exists only after {@link #startProcess}. */
-    RpcClient connectWithTls() throws IOException {
+    RpcClient connectWithTls() throws TlsException {
         return connect("https", keyFiles().certificate());
     }
 
@@ -96,12 +96,8 @@ final class TrainingMember implements AutoCloseable {
         return new RpcClient(new RpcClient.Settings(List.of(endpoint), tls, timeout, timeout, "", "", ""));
     }
 
-    private TlsSettings.KeyFiles keyFiles() throws IOException {
-        try {
-            return SelfSignedCertificate.loadOrCreate(workDir.resolve("tls"), List.of(HOST), 1);
-        } catch (TlsException e) {
-            throw new IOException(e);
-        }
+    private TlsSettings.KeyFiles keyFiles() throws TlsException {
+        return SelfSignedCertificate.loadOrCreate(workDir.resolve("tls"), List.of(HOST), 1);
     }
 
     /** Sends the HTTP/1 requests of one round. */
@@ -152,7 +148,7 @@ final class TrainingMember implements AutoCloseable {
      * @param jvmOption added to the options from the launcher and the environment
      */
     void startProcess(String launcher, String jvmOption, String initialCluster)
-            throws IOException, InterruptedException {
+            throws IOException, InterruptedException, TlsException {
         var log = workDir.resolve(name + ".log");
         var keys = keyFiles();
         var flags = new HashMap<>(flags(initialCluster));

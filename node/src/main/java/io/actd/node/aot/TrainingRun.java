@@ -3,6 +3,7 @@ package io.actd.node.aot;
 import io.actd.grpc.client.RpcClient;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
+import io.actd.protocol.TlsException;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MemberRemoveRequest;
@@ -70,7 +71,7 @@ public final class TrainingRun {
         System.exit(0);
     }
 
-    private static void run(TrainingMember trained, List<TrainingMember> peers) throws IOException {
+    private static void run(TrainingMember trained, List<TrainingMember> peers) throws IOException, TlsException {
         try (var client = trained.connect();
                 var second = peers.get(0).connect();
                 var third = peers.get(1).connect();

@@ -12,6 +12,7 @@ import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import io.actd.persistence.environment.RotatingFile;
+import io.actd.persistence.environment.UncheckedIo;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
@@ -71,11 +72,7 @@ public final class Logging {
      * flags.
      */
     public static void initialize(LogSettings settings) {
-        try {
-            configure(settings);
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot open standard error", e);
-        }
+        UncheckedIo.run("cannot open standard error", () -> configure(settings));
     }
 
     /**
