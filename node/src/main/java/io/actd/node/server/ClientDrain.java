@@ -28,12 +28,12 @@ record ClientDrain(ActorSystem<?> system, MemberApi member, ApiServer api, List<
      */
     CompletionStage<Void> run() {
         long startNanos = System.nanoTime();
-        return onAllPorts(ClientPort::drain)
+        return onAll(ports, ClientPort::drain)
                 .thenCompose(notified -> {
                     api.stop();
-                    return awaitCalls(onAllPorts(port -> port.stop(TIMEOUT)), startNanos);
+                    return awaitCalls(onAll(ports, port -> port.stop(TIMEOUT)), startNanos);
                 })
-                .thenCompose(done -> onAllPorts(port -> port.stop(Duration.ZERO)));
+                .thenCompose(done -> onAll(ports, port -> port.stop(Duration.ZERO)));
     }
 
     /**
@@ -49,7 +49,8 @@ record ClientDrain(ActorSystem<?> system, MemberApi member, ApiServer api, List<
         return Patterns.after(POLL_INTERVAL, system, () -> awaitCalls(portsClosed, startNanos));
     }
 
-    private CompletableFuture<Void> onAllPorts(Function<ClientPort, CompletionStage<Done>> action) {
+    /** Starts the action for each port, and completes when it has ended for all. */
+    static <P> CompletableFuture<Void> onAll(List<P> ports, Function<P, CompletionStage<?>> action) {
         return CompletableFuture.allOf(ports.stream()
                 .map(port -> action.apply(port).toCompletableFuture())
                 .toArray(CompletableFuture[]::new));

@@ -255,9 +255,7 @@ final class Listeners {
 
     /** Closes the client ports of a member that has failed, as soon as the clients have been told to leave. */
     CompletionStage<?> abortClients() {
-        var closed = clientPorts.stream()
-                .map(port -> port.stop(Duration.ofMillis(100)).toCompletableFuture());
-        return CompletableFuture.allOf(closed.toArray(CompletableFuture[]::new));
+        return ClientDrain.onAll(clientPorts, port -> port.stop(Duration.ofMillis(100)));
     }
 
     /** Drains the client ports, and completes when they are closed and their calls have finished. */
@@ -266,7 +264,6 @@ final class Listeners {
     }
 
     CompletionStage<Done> closeMetrics() {
-        var stopped = stops.stream().map(s -> s.get().toCompletableFuture()).toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(stopped).handle((nothing, failure) -> Done.getInstance());
+        return ClientDrain.onAll(stops, Supplier::get).handle((nothing, failure) -> Done.getInstance());
     }
 }
