@@ -62,12 +62,10 @@ public record InitialCluster(Map<String, List<Url>> urlsByName) {
             var inCluster = resolve(own);
             var advertisedAddresses = resolve(advertised);
             if (inCluster.equals(advertisedAddresses)) return;
-            var missing = new HashSet<>(inCluster);
-            missing.removeAll(advertisedAddresses);
             var advertisedText = String.join(",", Url.texts(advertised));
             var ownText = own.stream().map(u -> config.name() + "=" + u).collect(Collectors.joining(","));
             throw new ConfigException(
-                    missing.isEmpty()
+                    advertisedAddresses.containsAll(inCluster)
                             ? "--initial-advertise-peer-urls has " + advertisedText
                                     + " but missing from --initial-cluster=" + ownText
                             : "--initial-cluster has " + ownText + " but missing from --initial-advertise-peer-urls="

@@ -1,7 +1,7 @@
 package io.actd.node.flag;
 
+import com.google.common.collect.Maps;
 import io.actd.extensions.BadValueException;
-import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -27,10 +27,7 @@ public final class EnvironmentVariables {
      */
     public static void apply(FlagTable table, FlagValues settings, Map<String, String> environment)
             throws ConfigException, ShadowedVariableException {
-        var byVariable = new HashMap<String, FlagTable.Name>();
-        for (var name : table.names()) {
-            byVariable.put(variable(name), table.find(name).orElseThrow());
-        }
+        var byVariable = Maps.uniqueIndex(table.names(), EnvironmentVariables::variable);
         for (var entry : new TreeMap<>(environment).entrySet()) {
             var variable = entry.getKey();
             if (!variable.startsWith(PREFIX)
@@ -38,17 +35,17 @@ public final class EnvironmentVariables {
                     || entry.getValue().isEmpty()) {
                 continue;
             }
-            var named = byVariable.get(variable);
-            if (named == null || variable.equals("ETCD_VERSION") || variable.equals("ETCD_HELP")) {
+            var name = byVariable.get(variable);
+            if (name == null || variable.equals("ETCD_VERSION") || variable.equals("ETCD_HELP")) {
                 var warning = log.atWarn()
                         .addKeyValue("environment-variable", variable + "=" + redact(variable, entry.getValue()));
                 var similar = table.similarNames(variable.substring(PREFIX.length())).stream()
                         .map(EnvironmentVariables::variable)
                         .collect(Collectors.joining(" or "));
-                if (named == null && !similar.isEmpty()) warning = warning.addKeyValue("did-you-mean", similar);
+                if (name == null && !similar.isEmpty()) warning = warning.addKeyValue("did-you-mean", similar);
                 warning.log("unrecognized environment variable");
             } else {
-                applyVariable(settings, named, variable, entry.getValue());
+                applyVariable(settings, table.find(name).orElseThrow(), variable, entry.getValue());
             }
         }
     }
