@@ -15,7 +15,6 @@ import java.time.Instant;
 final class CallTrace implements Trace {
     private final Tracing tracing;
     private final Span span;
-    private final Context context;
     /**
      * The start of the call on both clocks: spans need wall-clock times, while durations come from
      * {@link System#nanoTime}.
@@ -30,10 +29,9 @@ final class CallTrace implements Trace {
     /** Written last and read first, so it publishes the other timestamps. */
     private volatile long appliedNanos;
 
-    CallTrace(Tracing tracing, Span span, Context context, Instant start) {
+    CallTrace(Tracing tracing, Span span, Instant start) {
         this.tracing = tracing;
         this.span = span;
-        this.context = context;
         this.start = start;
     }
 
@@ -73,7 +71,7 @@ final class CallTrace implements Trace {
         long end = Math.max(fromNanos, toNanos);
         tracing.tracer
                 .spanBuilder(name)
-                .setParent(context)
+                .setParent(Context.root().with(span))
                 .setStartTimestamp(instant(fromNanos))
                 .startSpan()
                 .end(instant(end));

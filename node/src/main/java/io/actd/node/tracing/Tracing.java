@@ -78,7 +78,7 @@ public final class Tracing implements AutoCloseable {
                 .setParent(context)
                 .setStartTimestamp(start)
                 .startSpan();
-        return span.isRecording() ? new CallTrace(this, span, context.with(span), start) : null;
+        return span.isRecording() ? new CallTrace(this, span, start) : null;
     }
 
     /** Records the time at which the local log became durable up to this index. */
