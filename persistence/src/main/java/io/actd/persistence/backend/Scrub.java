@@ -90,7 +90,7 @@ public final class Scrub {
             disk.delete(file);
             if (position.length == 0) return;
             try (var saved = disk.open(file)) {
-                saved.write(new ByteBuffer[] {ByteBuffer.wrap(position)}, 0);
+                saved.write(ByteBuffer.wrap(position), 0);
             }
         } catch (IOException e) {
             LOG.debug("failed to save {}", file, e);

@@ -87,8 +87,8 @@ public interface Disk {
          */
         default void readAround(long position) throws IOException {}
 
-        /** Writes all remaining bytes of the buffers in order, starting at {@code position}. */
-        void write(ByteBuffer[] buffers, long position) throws IOException;
+        /** Writes all remaining bytes of the buffer, starting at {@code position}. */
+        void write(ByteBuffer bytes, long position) throws IOException;
 
         /**
          * Writes zeros from one offset up to another, one page at a time. Linux caches a larger write in a large folio,
@@ -99,7 +99,7 @@ public interface Disk {
             var zeros = ByteBuffer.allocate(pageBytes);
             for (long at = from; at < to; at += zeros.limit()) {
                 zeros.clear().limit((int) Math.min(pageBytes - at % pageBytes, to - at));
-                write(new ByteBuffer[] {zeros}, at);
+                write(zeros, at);
             }
         }
 

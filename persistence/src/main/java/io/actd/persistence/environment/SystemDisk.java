@@ -178,18 +178,9 @@ public final class SystemDisk implements Disk {
         }
 
         @Override
-        public void write(ByteBuffer[] buffers, long position) throws IOException {
-            if (buffers.length == 1) {
-                long at = position;
-                while (buffers[0].hasRemaining()) at += channel.write(buffers[0], at);
-                return;
-            }
-            channel.position(position);
-            int first = 0;
-            while (first < buffers.length) {
-                if (buffers[first].hasRemaining()) channel.write(buffers, first, buffers.length - first);
-                else first++;
-            }
+        public void write(ByteBuffer bytes, long position) throws IOException {
+            long at = position;
+            while (bytes.hasRemaining()) at += channel.write(bytes, at);
         }
 
         /** Like fdatasync: syncs the content and a changed size, but not the timestamps. */

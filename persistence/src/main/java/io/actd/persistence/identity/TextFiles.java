@@ -22,7 +22,7 @@ final class TextFiles {
             environment.disk().createDirectories(path.resolveSibling("."));
             environment.disk().delete(temporary);
             try (var file = environment.disk().open(temporary)) {
-                file.write(new ByteBuffer[] {ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))}, 0);
+                file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
                 file.sync();
             }
             environment.failpoints().hit("disk-identity-before-rename");

@@ -145,7 +145,7 @@ final class SegmentPreallocator implements Closeable {
             try {
                 if (!file.tryLock()) throw new IOException(path + " is locked by another process");
                 file.truncate(0); // a leftover file may contain anything
-                if (sparse) file.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, segmentBytes - 1);
+                if (sparse) file.write(ByteBuffer.allocate(1), segmentBytes - 1);
                 else file.preallocate(segmentBytes);
                 file.sync();
             } catch (IOException e) {

@@ -27,7 +27,6 @@ final class SegmentWriter {
     private static final byte[] NOTHING = new byte[0];
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    private final ByteBuffer[] toWrite = {buffer};
     private final byte[] prefixBytes = new byte[64];
     private final ByteBuffer prefix = ByteBuffer.wrap(prefixBytes);
     private final Crc32c crc = new Crc32c();
@@ -62,7 +61,7 @@ final class SegmentWriter {
         if (buffer.position() == 0) return;
         buffer.flip();
         int length = buffer.limit();
-        file.write(toWrite, flushedBytes);
+        file.write(buffer, flushedBytes);
         flushedBytes += length;
         buffer.clear();
     }
@@ -72,7 +71,7 @@ final class SegmentWriter {
         int end = buffer.position();
         int aligned = (int) (TornWriteDetector.sectorOf(flushedBytes + end) - flushedBytes);
         buffer.limit(aligned).position(0);
-        file.write(toWrite, flushedBytes);
+        file.write(buffer, flushedBytes);
         flushedBytes += aligned;
         buffer.limit(end).position(aligned);
         buffer.compact();

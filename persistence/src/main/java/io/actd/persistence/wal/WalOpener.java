@@ -246,7 +246,7 @@ final class WalOpener {
         try (var to = disk.open(copy)) {
             var bytes = ByteBuffer.allocate(COPY_BYTES);
             for (long at = 0; tail.file().read(bytes.clear(), at) > 0; at += bytes.limit()) {
-                to.write(new ByteBuffer[] {bytes.flip()}, at);
+                to.write(bytes.flip(), at);
             }
             to.sync();
         }
@@ -274,7 +274,7 @@ final class WalOpener {
         for (long at = 0; at < endBytes; at += bytes.limit()) {
             bytes.clear().limit((int) Math.min(bytes.capacity(), endBytes - at));
             if (tail.file().read(bytes, at) <= 0) throw new IOException(tail.path() + ": ends at byte " + at);
-            tail.file().write(new ByteBuffer[] {bytes.flip()}, at);
+            tail.file().write(bytes.flip(), at);
         }
     }
 

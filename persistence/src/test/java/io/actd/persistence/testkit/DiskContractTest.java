@@ -60,8 +60,9 @@ class DiskContractTest {
         disk.createDirectories(path.resolveSibling("."));
         assertThrows(IOException.class, () -> disk.openReadOnly(path));
         try (var file = disk.open(path)) {
-            file.write(new ByteBuffer[] {utf8("hello "), utf8(""), utf8("world")}, 3);
-            file.write(new ByteBuffer[] {utf8("abc")}, 0);
+            file.write(utf8("hello world"), 3);
+            file.write(utf8(""), 9);
+            file.write(utf8("abc"), 0);
             file.sync();
             assertEquals("abchello world", read(file, 0, 14));
             assertEquals(-1, file.read(ByteBuffer.allocate(1), 14));

@@ -374,17 +374,13 @@ public final class SimulatedDisk implements Disk {
         }
 
         @Override
-        public void write(ByteBuffer[] buffers, long position) throws IOException {
+        public void write(ByteBuffer buffer, long position) throws IOException {
             synchronized (SimulatedDisk.this) {
                 begin(Operation.WRITE);
-                long at = position;
-                for (var buffer : buffers) {
-                    checkSpace(at + buffer.remaining() - node.size());
-                    var bytes = new byte[buffer.remaining()];
-                    buffer.get(bytes);
-                    node.write(at, bytes);
-                    at += bytes.length;
-                }
+                checkSpace(position + buffer.remaining() - node.size());
+                var bytes = new byte[buffer.remaining()];
+                buffer.get(bytes);
+                node.write(position, bytes);
             }
         }
 

@@ -309,7 +309,7 @@ class SimulatedDiskTest {
     }
 
     private static void write(Disk.DiskFile file, long at, byte[] bytes) throws IOException {
-        file.write(new ByteBuffer[] {ByteBuffer.wrap(bytes)}, at);
+        file.write(ByteBuffer.wrap(bytes), at);
     }
 
     private byte[] content() throws IOException {

@@ -76,7 +76,7 @@ final class WalFixture {
 
     void overwrite(Path path, long at, byte[] bytes) throws IOException {
         try (var file = disk.open(path)) {
-            file.write(new ByteBuffer[] {ByteBuffer.wrap(bytes)}, at);
+            file.write(ByteBuffer.wrap(bytes), at);
             file.sync();
         }
     }

@@ -143,7 +143,7 @@ public final class SnapshotRestorer implements AutoCloseable {
         disk.createDirectories(directory);
         try (var file = disk.open(directory.resolve(IndexCheckpoint.NAME))) {
             if (file.size() == 0) disk.syncDirectory(directory);
-            file.write(new ByteBuffer[] {part}, file.size());
+            file.write(part, file.size());
             file.sync();
         }
     }

@@ -189,7 +189,7 @@ public final class WalCorruptionCheck {
         try {
             disk.createDirectories(DIRECTORY);
             try (var file = disk.open(SEGMENT)) {
-                file.write(new ByteBuffer[] {ByteBuffer.wrap(segment)}, 0);
+                file.write(ByteBuffer.wrap(segment), 0);
                 file.sync();
             }
         } catch (IOException e) {

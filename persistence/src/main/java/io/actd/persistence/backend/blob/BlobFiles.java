@@ -353,7 +353,7 @@ final class BlobFiles implements AutoCloseable {
             if (current == null) return;
             try {
                 int length = buffer.position();
-                if (length > 0) current.write(new ByteBuffer[] {buffer.flip()}, written);
+                if (length > 0) current.write(buffer.flip(), written);
                 buffer.clear();
                 written += length;
                 grow(number, length);

@@ -64,7 +64,7 @@ final class LevelDbLogs {
     static void record(Path directory, List<Long> logs) throws IOException {
         var range = ByteBuffer.allocate(RANGE_BYTES).putLong(logs.getFirst()).putLong(logs.getLast());
         try (var file = DISK.open(directory.resolve(RANGE_FILE))) {
-            file.write(new ByteBuffer[] {range.flip()}, 0); // within one sector, so it is atomic
+            file.write(range.flip(), 0); // within one sector, so it is atomic
             file.sync();
         }
     }

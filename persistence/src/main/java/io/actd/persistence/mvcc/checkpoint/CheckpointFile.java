@@ -142,9 +142,10 @@ final class CheckpointFile implements AutoCloseable {
     private long write(long at, byte type, ByteBuffer content) throws IOException {
         int length = PREFIX_BYTES + content.remaining();
         if (length > MAX_FRAME_BYTES) throw new IOException("a key is too long for it");
-        var frame = ByteBuffer.allocate(length).putLong(at).put(type).put(content);
-        var header = ByteBuffer.allocate(HEADER_BYTES).putInt(length).putInt(Checksum.of(frame.array()));
-        file.write(new ByteBuffer[] {header.flip(), frame.flip()}, at);
+        var frame = ByteBuffer.allocate(HEADER_BYTES + length);
+        var body = frame.slice(HEADER_BYTES, length).putLong(at).put(type).put(content);
+        frame.putInt(length).putInt(Checksum.of(body.flip()));
+        file.write(frame.rewind(), at);
         return at + HEADER_BYTES + length;
     }
 

@@ -135,7 +135,7 @@ final class IndexCheckpointTest {
     private void replaceCheckpoint(byte[] content) throws IOException {
         try (var file = files.disk.open(StoreFiles.CHECKPOINT)) {
             file.truncate(0);
-            file.write(new ByteBuffer[] {ByteBuffer.wrap(content)}, 0);
+            file.write(ByteBuffer.wrap(content), 0);
             file.sync();
         }
     }

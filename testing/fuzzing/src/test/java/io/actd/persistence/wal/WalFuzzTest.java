@@ -76,7 +76,7 @@ class WalFuzzTest extends FuzzTarget {
         var environment = SampleState.environment();
         environment.disk().createDirectories(DIRECTORY);
         try (var file = environment.disk().open(SEGMENT)) {
-            file.write(new ByteBuffer[] {ByteBuffer.wrap(segment)}, 0);
+            file.write(ByteBuffer.wrap(segment), 0);
         }
         WalRecovery log;
         try (var wal = Wal.open(environment, DIRECTORY, OPTIONS)) {

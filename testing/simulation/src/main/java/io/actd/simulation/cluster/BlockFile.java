@@ -84,7 +84,7 @@ final class BlockFile {
             from.get(block, CRC_BYTES, PAYLOAD_BYTES);
             to.putInt(crc(block)).put(block, CRC_BYTES, PAYLOAD_BYTES);
         }
-        file.write(new ByteBuffer[] {to.flip()}, endBytes);
+        file.write(to.flip(), endBytes);
         endBytes += to.limit();
     }
 

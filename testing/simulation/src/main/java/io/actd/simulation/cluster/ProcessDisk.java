@@ -94,8 +94,8 @@ final class ProcessDisk implements Disk {
         }
 
         @Override
-        public void write(ByteBuffer[] buffers, long position) throws IOException {
-            alive().write(buffers, position);
+        public void write(ByteBuffer bytes, long position) throws IOException {
+            alive().write(bytes, position);
         }
 
         @Override

@@ -31,7 +31,7 @@ class FaultyDiskTest {
     }
 
     private void write(int position) throws IOException {
-        open().write(new ByteBuffer[] {ByteBuffer.allocate(10)}, position);
+        open().write(ByteBuffer.allocate(10), position);
     }
 
     @Test
