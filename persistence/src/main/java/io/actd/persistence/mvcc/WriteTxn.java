@@ -97,20 +97,9 @@ public final class WriteTxn {
         puts++;
         for (var listener : listeners) listener.onPut(key, value.size());
         putBytes += (long) key.size() + value.size();
-        var indexKey = key.toByteArray();
         int sub = nextSub++;
-        int liveBytes = key.size() + value.size();
-        var history = store.index.put(
-                indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease), liveBytes, lease);
-        if (history.version == 1) addedKeys++;
-        var kv = KeyValue.newBuilder()
-                .setKey(key)
-                .setCreateRevision(history.createRevision)
-                .setModRevision(main)
-                .setVersion(history.version)
-                .setValue(value)
-                .setLease(lease)
-                .build();
+        var kv = store.index.put(key, main, sub, value, lease);
+        if (kv.getVersion() == 1) addedKeys++;
         var record = kv.toByteArray();
         store.cache.put(main, sub, record);
         add(RevisionKeys.put(main, sub), record, Event.EventType.PUT, kv);

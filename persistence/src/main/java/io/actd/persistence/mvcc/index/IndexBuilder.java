@@ -50,8 +50,7 @@ public final class IndexBuilder {
     /** Adds a change. Changes must arrive in revision order. A deletion whose put is compacted is skipped. */
     public void add(KeyChange change) {
         if (built != null) {
-            var next = KeyHistory.with(change, built.get(change.key()));
-            if (next != null) built.change(change.key(), existing -> next);
+            built.add(change);
             return;
         }
         batch.add(change);

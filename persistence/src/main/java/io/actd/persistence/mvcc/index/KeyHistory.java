@@ -4,7 +4,6 @@ import static io.actd.persistence.backend.Varints.putVarint;
 import static io.actd.persistence.backend.Varints.readVarint;
 
 import io.actd.persistence.mvcc.revision.KeyChange;
-import io.actd.persistence.mvcc.revision.KeyValueDecoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -292,24 +291,6 @@ public abstract sealed class KeyHistory {
         }
         long word = putWord(change.sub(), change.recordBytes());
         return existing.append(main, word, change.liveBytes(), created, change.version(), change.lease());
-    }
-
-    /** Returns the history of a new key; see {@link KeyValueDecoder#baseBytes}. */
-    static KeyHistory created(long main, int sub, int baseBytes, int liveBytes, long lease) {
-        return new Single(main, sub, KeyValueDecoder.recordBytes(baseBytes, main, 1), liveBytes, main, 1, lease);
-    }
-
-    /** Returns this history with another put; see {@link KeyValueDecoder#baseBytes}. */
-    final KeyHistory put(long main, int sub, int baseBytes, int liveBytes, long lease) {
-        long created = isLive() ? createRevision : main;
-        long newVersion = version + 1;
-        return append(
-                main,
-                putWord(sub, KeyValueDecoder.recordBytes(baseBytes, created, newVersion)),
-                liveBytes,
-                created,
-                newVersion,
-                lease);
     }
 
     public final KeyHistory deleted(long main, int sub) {

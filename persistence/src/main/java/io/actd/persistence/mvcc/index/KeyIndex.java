@@ -1,11 +1,11 @@
 package io.actd.persistence.mvcc.index;
 
+import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.revision.KeyChange;
-import io.actd.persistence.mvcc.revision.KeyValueDecoder;
+import io.actd.protocol.mvcc.KeyValue;
 import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,37 +77,41 @@ public final class KeyIndex {
         return new KeySlice(this, new byte[0], null);
     }
 
-    /**
-     * Adds a put. The array may be retained if the key is new. Writer only.
-     *
-     * @param baseBytes see {@link KeyValueDecoder#baseBytes}
-     * @param liveBytes see {@link KeyHistory#liveBytes}
-     */
-    public KeyHistory put(byte[] key, long main, int sub, int baseBytes, int liveBytes, long lease) {
-        return change(
-                key,
-                existing -> existing == null
-                        ? KeyHistory.created(main, sub, baseBytes, liveBytes, lease)
-                        : existing.put(main, sub, baseBytes, liveBytes, lease));
+    /** Adds a put, and returns its key-value with the create revision and the version. Writer only. */
+    public synchronized KeyValue put(ByteString key, long main, int sub, ByteString value, long lease) {
+        var indexKey = key.toByteArray();
+        var existing = get(indexKey);
+        long created = existing != null && existing.isLive() ? existing.createRevision : main;
+        long version = existing == null ? 1 : existing.version + 1;
+        var kv = KeyValue.newBuilder()
+                .setKey(key)
+                .setCreateRevision(created)
+                .setModRevision(main)
+                .setVersion(version)
+                .setValue(value)
+                .setLease(lease)
+                .build();
+        int liveBytes = key.size() + value.size();
+        var change = new KeyChange(indexKey, main, sub, kv.getSerializedSize(), liveBytes, created, version, lease);
+        append(change, existing);
+        return kv;
     }
 
-    /** Adds a stored put, or the deletion of a live key. Writer only. */
-    public void add(KeyChange stored) {
-        change(stored.key(), existing -> Objects.requireNonNull(KeyHistory.with(stored, existing)));
+    /** Adds a stored change. A deletion whose put is compacted is skipped. Writer only. */
+    public synchronized void add(KeyChange stored) {
+        append(stored, get(stored.key()));
     }
 
     /** Adds the deletion of a live key. Writer only. */
-    public void delete(byte[] key, long main, int sub) {
-        change(key, existing -> Objects.requireNonNull(existing).deleted(main, sub));
+    public synchronized void delete(byte[] key, long main, int sub) {
+        append(new KeyChange(key, main, sub, 0, 0, 0, 0, 0), Objects.requireNonNull(get(key)));
     }
 
-    /** Replaces the history of a key and returns the new one. The function receives null for a new key. Writer only. */
-    synchronized KeyHistory change(byte[] key, Function<@Nullable KeyHistory, KeyHistory> change) {
-        var existing = get(key);
-        var next = change.apply(existing);
-        if (existing != null && existing.createRevision == next.createRevision) setHistory(key, next);
-        else setRoot(KeyNode.root(root.with(key, next)));
-        return next;
+    private void append(KeyChange change, @Nullable KeyHistory existing) {
+        var next = KeyHistory.with(change, existing);
+        if (next == null) return;
+        if (existing != null && existing.createRevision == next.createRevision) setHistory(change.key(), next);
+        else setRoot(KeyNode.root(root.with(change.key(), next)));
     }
 
     /** Updates every key of the leaf that has this key, and packs the leaf once. */

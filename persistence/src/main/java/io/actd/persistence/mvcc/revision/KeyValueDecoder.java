@@ -41,22 +41,6 @@ public final class KeyValueDecoder {
                 kv.getLease());
     }
 
-    /** Returns the size of a record without its create revision and version, which only the key's history knows. */
-    public static int baseBytes(ByteString key, ByteString value, long modRevision, long lease) {
-        int bytes = CodedOutputStream.computeBytesSize(KeyValue.KEY_FIELD_NUMBER, key)
-                + CodedOutputStream.computeInt64Size(KeyValue.MOD_REVISION_FIELD_NUMBER, modRevision);
-        if (!value.isEmpty()) bytes += CodedOutputStream.computeBytesSize(KeyValue.VALUE_FIELD_NUMBER, value);
-        if (lease != 0) bytes += CodedOutputStream.computeInt64Size(KeyValue.LEASE_FIELD_NUMBER, lease);
-        return bytes;
-    }
-
-    /** Returns the size of the whole record. */
-    public static int recordBytes(int baseBytes, long createRevision, long version) {
-        return baseBytes
-                + CodedOutputStream.computeInt64Size(KeyValue.CREATE_REVISION_FIELD_NUMBER, createRevision)
-                + CodedOutputStream.computeInt64Size(KeyValue.VERSION_FIELD_NUMBER, version);
-    }
-
     /** Returns the length of {@link #tombstone}. */
     public static int tombstoneBytes(byte[] key) {
         return CodedOutputStream.computeByteArraySize(KeyValue.KEY_FIELD_NUMBER, key);

@@ -4,21 +4,37 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import com.google.protobuf.ByteString;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The worked example of {@link KeyHistory}. */
 final class KeyHistoryTest {
-    private final KeyHistory history =
-            KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).deleted(7, 0).put(9, 3, 0, 0, 0);
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+
+    private final KeyIndex index = new KeyIndex(KeyNode.Leaf.EMPTY);
+    private final KeyHistory created = put(2, 0);
+    private final KeyHistory updated = put(5, 0);
+    private final KeyHistory history;
+
+    KeyHistoryTest() {
+        index.delete(KEY.toByteArray(), 7, 0);
+        history = put(9, 3);
+    }
+
+    private KeyHistory put(long main, int sub) {
+        index.put(KEY, main, sub, ByteString.EMPTY, 0);
+        return Objects.requireNonNull(index.get(KEY.toByteArray()));
+    }
 
     @Test
     void recreatedKey_restartsCreateRevisionAndVersion() {
         assertEquals("2.0 5.0 7.0t 9.3", text(history));
         assertEquals(9, history.createRevision);
         assertEquals(1, history.version);
-        assertEquals(2, KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).createRevision);
-        assertEquals(2, KeyHistory.created(2, 0, 0, 0, 0).put(5, 0, 0, 0, 0).version);
+        assertEquals(2, updated.createRevision);
+        assertEquals(2, updated.version);
     }
 
     @Test
@@ -37,13 +53,13 @@ final class KeyHistoryTest {
         assertEquals("9.3", text(history.compacted(7)));
         assertEquals("9.3", text(history.compacted(8)));
         assertEquals("9.3", text(history.compacted(100)));
-        assertNull(KeyHistory.created(2, 0, 10, 0, 0).deleted(3, 0).compacted(3));
+        assertNull(created.deleted(3, 0).compacted(3));
     }
 
     @Test
     void olderHistory_doesNotSeeLaterChanges() {
-        var before = history.put(11, 0, 0, 0, 0);
-        var after = before.put(12, 0, 0, 0, 0);
+        var before = put(11, 0);
+        var after = put(12, 0);
         assertEquals("2.0 5.0 7.0t 9.3 11.0", text(before));
         assertEquals("2.0 5.0 7.0t 9.3 11.0 12.0", text(after));
     }

@@ -3,6 +3,7 @@ package io.actd.persistence.mvcc.index;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -36,15 +37,8 @@ final class KeyIndexMemoryTest {
     private static KeyIndex index(int keys, int keyBytes, int revisions) {
         var index = new KeyIndex(KeyNode.Leaf.EMPTY);
         for (int i = 0; i < keys * revisions; i++) {
-            index.put(
-                    ByteBuffer.allocate(keyBytes)
-                            .putLong(Long.reverse(i % keys))
-                            .array(),
-                    i + 2,
-                    0,
-                    0,
-                    0,
-                    0);
+            var key = ByteBuffer.allocate(keyBytes).putLong(Long.reverse(i % keys));
+            index.put(ByteString.copyFrom(key.array()), i + 2, 0, ByteString.EMPTY, 0);
         }
         return index;
     }

@@ -24,6 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KeyIndexTest {
     private static final int REVISIONS = 6_000;
     private static final int KEPT = 500;
+    private static final ByteString VALUE = ByteString.copyFromUtf8("value");
+
+    /** 256 MiB that share one array. */
+    private static final ByteString ZEROS =
+            ByteString.copyFrom(Collections.nCopies(256, ByteString.copyFrom(new byte[1 << 20])));
 
     private final KeyIndex index = new KeyIndex(KeyNode.Leaf.EMPTY);
     /** The create revisions of all live keys, at each recent revision. */
@@ -52,7 +57,7 @@ class KeyIndexTest {
                 index.delete(bytes(victim), revision, 0);
                 now.remove(victim);
             } else {
-                index.put(bytes(key), revision, 0, 10, 0, 0);
+                index.put(ByteString.copyFromUtf8(key), revision, 0, VALUE, 0);
                 now.putIfAbsent(key, revision);
             }
             model.put(revision, new TreeMap<>(now));
@@ -113,15 +118,13 @@ class KeyIndexTest {
             if (random.nextInt(3) == 0 && puts.remove(key) != null) {
                 index.delete(key, revision, 0);
             } else {
+                int sub = random.nextInt(1 << 20);
+                var value = ZEROS.substring(0, random.nextInt(1 << 28));
+                long lease = random.nextBoolean() ? 0 : random.nextLong();
+                var kv = index.put(ByteString.copyFrom(key), revision, sub, value, lease);
                 puts.put(
                         key,
-                        newest(index.put(
-                                key,
-                                revision,
-                                random.nextInt(1 << 20),
-                                random.nextInt(1 << 28),
-                                0,
-                                random.nextBoolean() ? 0 : random.nextLong())));
+                        List.of(revision, sub, kv.getSerializedSize(), kv.getCreateRevision(), kv.getVersion(), lease));
             }
             if (!puts.containsKey(key) || random.nextBoolean()) compact(revision + 1);
         }
@@ -148,7 +151,7 @@ class KeyIndexTest {
                             : "k" + random.nextInt(names));
             var existing = index.get(key);
             if (existing != null && existing.isLive() && random.nextBoolean()) index.delete(key, revision, 3);
-            else index.put(key, revision, 3, random.nextInt(1000), 0, 0);
+            else index.put(ByteString.copyFrom(key), revision, 3, ZEROS.substring(0, random.nextInt(1000)), 0);
             var now = index.get(key);
             builder.add(new KeyChange(
                     key,
@@ -163,7 +166,7 @@ class KeyIndexTest {
         var loaded = builder.build();
         for (int i = 0; i < 2000; i++) {
             for (var either : List.of(index, loaded)) {
-                either.put(bytes((i % 2 == 0 ? "a" : "k") + i * 97), end, i, 10, 0, 0);
+                either.put(ByteString.copyFromUtf8((i % 2 == 0 ? "a" : "k") + i * 97), end, i, VALUE, 0);
             }
         }
         for (var all = index.all().ascending(); all.next(); ) {
@@ -190,14 +193,14 @@ class KeyIndexTest {
 
     @Test
     void cursorDuringPutsAndDeletes_visitsEveryKeyOfItsRevisionOnce() {
-        for (int i = 0; i < 1_000; i++) index.put(bytes("k" + i), i + 2, 0, 10, 0, 0);
+        for (int i = 0; i < 1_000; i++) index.put(ByteString.copyFromUtf8("k" + i), i + 2, 0, VALUE, 0);
         var visited = new TreeMap<String, Integer>();
         int sub = 0;
         for (var keys = index.all().ascending(); keys.next(); ) {
             if (!keys.history().isLiveAt(1_500)) continue;
             visited.merge(new String(keys.key(), StandardCharsets.US_ASCII), 1, Integer::sum);
             index.delete(keys.key(), 2_000, sub++);
-            index.put(bytes("k" + sub * 7 % 1_000 + "-" + sub), 2_000, sub++, 10, 0, 0);
+            index.put(ByteString.copyFromUtf8("k" + sub * 7 % 1_000 + "-" + sub), 2_000, sub++, VALUE, 0);
         }
         assertEquals(Collections.nCopies(1_000, 1), List.copyOf(visited.values()));
     }
@@ -205,7 +208,7 @@ class KeyIndexTest {
     @Test
     void deletingEveryKey_needsNoMoreMemoryAndCompactionFreesAll() {
         long empty = index.heapBytes();
-        for (int i = 0; i < 50_000; i++) index.put(bytes("k" + i), i + 2, 0, 10, 0, 0);
+        for (int i = 0; i < 50_000; i++) index.put(ByteString.copyFromUtf8("k" + i), i + 2, 0, VALUE, 0);
         long full = index.heapBytes();
         for (int i = 0; i < 50_000; i++) {
             index.delete(bytes("k" + i), 60_000, i);
@@ -219,7 +222,7 @@ class KeyIndexTest {
     void longHistoryAfterCompactions_keepsEveryUncompactedRevision() {
         long compacted = 2;
         for (long revision = 2; revision < 14_000; revision++) {
-            index.put(bytes("k"), revision, (int) revision % 7, 10, 0, 0);
+            index.put(ByteString.copyFromUtf8("k"), revision, (int) revision % 7, VALUE, 0);
             if (revision % 1_500 != 0) continue;
             compacted += revision == 9_000 ? 5_400 : 700;
             compact(compacted);
