@@ -137,14 +137,14 @@ public final class BoltFile implements Closeable {
     public void read(String bucket, RecordConsumer records) throws IOException {
         var tree = buckets.get(bucket);
         if (tree == null) return;
-        if (tree.rootPage != 0) read(page(tree.rootPage, tree.parentPage), tree.rootPage, null, null, records);
-        else read(new Page(tree.parentPage, ByteBuffer.wrap(tree.inline)), tree.parentPage, null, null, records);
+        if (tree.rootPage != 0) read(page(tree.rootPage, tree.parentPage), null, null, records);
+        else read(new Page(tree.parentPage, ByteBuffer.wrap(tree.inline)), null, null, records);
         // Allows the bucket to be read again.
         visitedPages.clear();
     }
 
     private void readBuckets() throws IOException {
-        read(page(meta.rootPage(), 0), meta.rootPage(), null, null, (name, value) -> {
+        read(page(meta.rootPage(), 0), null, null, (name, value) -> {
             if (value.length < BUCKET_HEADER_BYTES) {
                 throw new CorruptBoltFileException(meta.rootPage(), "a bucket without root");
             }
@@ -164,13 +164,13 @@ public final class BoltFile implements Closeable {
      * @param from inclusive lower bound, null for none
      * @param to exclusive upper bound, null for none
      */
-    private void read(Page page, long id, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
+    private void read(Page page, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
             throws IOException {
-        if (page.isLeaf()) {
-            readLeaf(page, id, from, to, records);
+        if (page.leaf) {
+            readLeaf(page, from, to, records);
             return;
         }
-        if (++level > MAX_DEPTH) throw new CorruptBoltFileException(id, "the tree is too deep");
+        if (++level > MAX_DEPTH) throw new CorruptBoltFileException(page.id, "the tree is too deep");
         byte[] before = null;
         for (int i = 0; i < page.count; i++) {
             var key = page.key(i);
@@ -178,23 +178,22 @@ public final class BoltFile implements Closeable {
             boolean ordered = (before == null || Arrays.compareUnsigned(before, key) < 0)
                     && (i == 0 || from == null || Arrays.compareUnsigned(from, key) <= 0)
                     && (to == null || Arrays.compareUnsigned(key, to) < 0);
-            if (!ordered) throw outOfOrder(id, i);
+            if (!ordered) throw outOfOrder(page.id, i);
             long child = page.child(i);
             var next = i + 1 < page.count ? page.key(i + 1) : to;
-            read(page(child, id), child, i == 0 ? from : key, next, records);
+            read(page(child, page.id), i == 0 ? from : key, next, records);
             before = key;
         }
         level--;
     }
 
-    private static void readLeaf(
-            Page page, long id, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
+    private static void readLeaf(Page page, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
             throws IOException {
         var before = from;
         for (int i = 0; i < page.count; i++) {
             var key = page.key(i);
             boolean ordered = before == null || Arrays.compareUnsigned(before, key) < (i == 0 ? 1 : 0);
-            if (!ordered || (to != null && Arrays.compareUnsigned(key, to) >= 0)) throw outOfOrder(id, i);
+            if (!ordered || (to != null && Arrays.compareUnsigned(key, to) >= 0)) throw outOfOrder(page.id, i);
             records.accept(key, page.value(i));
             before = key;
         }

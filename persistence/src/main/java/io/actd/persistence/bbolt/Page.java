@@ -13,9 +13,9 @@ final class Page {
     /** The element flag for a value that is a bucket. */
     static final int BUCKET = 0x01;
 
-    private final long id;
     private final ByteBuffer bytes;
-    private final boolean leaf;
+    final long id;
+    final boolean leaf;
     final int count;
 
     /**
@@ -37,10 +37,6 @@ final class Page {
         if (HEADER_BYTES + (long) ELEMENT_BYTES * count > bytes.limit()) {
             throw new CorruptBoltFileException(id, count + " items do not fit into " + bytes.limit() + " bytes");
         }
-    }
-
-    boolean isLeaf() {
-        return leaf;
     }
 
     private int element(int i) {
