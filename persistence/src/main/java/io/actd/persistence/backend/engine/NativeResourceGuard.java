@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.actd.persistence.backend.BackendClosedException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Counts the active uses of a native resource, so that it is freed only when none is left. A native call after that
@@ -14,12 +15,12 @@ final class NativeResourceGuard {
     private static final int ALL = Integer.MAX_VALUE;
 
     private final Semaphore permits = new Semaphore(ALL);
-    private volatile boolean closing;
+    private final AtomicBoolean closing = new AtomicBoolean();
 
     /** Starts a use, or throws {@link BackendClosedException} if closing has begun. */
     void enter() {
         // The permit is what makes this safe; the flag only keeps new uses from delaying the close.
-        if (closing || !permits.tryAcquire()) throw new BackendClosedException();
+        if (closing.get() || !permits.tryAcquire()) throw new BackendClosedException();
     }
 
     void exit() {
@@ -33,10 +34,7 @@ final class NativeResourceGuard {
      * @throws IllegalStateException if uses remain after {@code timeout}; nothing may be freed then
      */
     boolean close(Duration timeout) {
-        synchronized (this) {
-            if (closing) return false;
-            closing = true;
-        }
+        if (closing.getAndSet(true)) return false;
         if (Uninterruptibles.tryAcquireUninterruptibly(permits, ALL, timeout)) return true;
         throw new IllegalStateException((ALL - permits.availablePermits()) + " cursors or views are still open");
     }
