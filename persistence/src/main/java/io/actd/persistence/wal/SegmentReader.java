@@ -16,6 +16,9 @@ import java.nio.file.Path;
 final class SegmentReader {
     /** The result of reading at the current position. */
     sealed interface ReadResult {
+        /** Returns the position in the segment at which the read began. */
+        long offset();
+
         /**
          * A valid record.
          *

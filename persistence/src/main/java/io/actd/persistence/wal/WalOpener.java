@@ -57,11 +57,9 @@ final class WalOpener {
             var reader = new SegmentReader(new Segment(name, path, file), crc, true, false);
             replay.startSegment(path);
             while (!replay.isHeaderComplete()) {
-                switch (reader.next()) {
-                    case ReadResult.Valid record -> replay.accept(record);
-                    case ReadResult.End(long offset) -> checkHeader(path, offset);
-                    case ReadResult.Torn torn -> checkHeader(path, torn.offset());
-                }
+                var result = reader.next();
+                if (result instanceof ReadResult.Valid record) replay.accept(record);
+                else checkHeader(path, result.offset());
             }
             return replay.metadata();
         }
@@ -208,19 +206,14 @@ final class WalOpener {
     private ScanResult scan(Segment segment, boolean first, boolean last) throws IOException {
         var reader = new SegmentReader(segment, crc, first, last);
         replay.startSegment(segment.path());
-        while (true) {
-            switch (reader.next()) {
-                case ReadResult.Valid record -> replay.accept(record);
-                case ReadResult.End(long offset) -> {
-                    checkHeader(segment.path(), offset);
-                    return new ScanResult(segment, offset, null, reader.isZeroFrom(offset));
-                }
-                case ReadResult.Torn torn -> {
-                    checkHeader(segment.path(), torn.offset());
-                    return new ScanResult(segment, torn.offset(), torn, false);
-                }
-            }
+        var result = reader.next();
+        while (result instanceof ReadResult.Valid record) {
+            replay.accept(record);
+            result = reader.next();
         }
+        checkHeader(segment.path(), result.offset());
+        if (result instanceof ReadResult.Torn torn) return new ScanResult(segment, torn.offset(), torn, false);
+        return new ScanResult(segment, result.offset(), null, reader.isZeroFrom(result.offset()));
     }
 
     /**
