@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
@@ -207,9 +206,9 @@ public final class Call implements Requester {
     /**
      * Maps a failure to send the response. After a write, any other error would imply that the write was not applied.
      */
-    Function<Throwable, RpcException> responseErrors() {
-        Function<Throwable, RpcException> logged = RpcException::of;
-        return isWrite() ? logged.andThen(cause -> new RpcException(EtcdError.RESPONSE_DROPPED)) : logged;
+    RpcException responseError(Throwable failure) {
+        var logged = RpcException.of(failure);
+        return isWrite() ? new RpcException(EtcdError.RESPONSE_DROPPED) : logged;
     }
 
     boolean hasEnded() {

@@ -325,7 +325,7 @@ final class CallSteps {
                 if (call.end(GrpcStatus.OK, body) && call.result().complete(encoded)) return;
             }
         } catch (Throwable e) {
-            call.fail(call.responseErrors().apply(e));
+            call.fail(call.responseError(e));
         }
         body.close();
     }

@@ -328,7 +328,7 @@ final class Proposer {
                     .thenCompose(body -> body)
                     .whenComplete((body, failure) -> {
                         if (failure == null) steps.complete(body);
-                        else steps.completeExceptionally(call.responseErrors().apply(failure));
+                        else steps.completeExceptionally(call.responseError(failure));
                     });
         }
     }

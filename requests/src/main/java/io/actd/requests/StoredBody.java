@@ -7,24 +7,12 @@ import io.actd.statemachine.range.ResponseReader;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/**
- * The response to a unary call, read from the store while it is sent.
- *
- * @param errors maps a failure to read to the client's error
- */
-record StoredBody(
-        ResponseReader reader,
-        int sizeBytes,
-        Runnable release,
-        Executor reads,
-        Function<Throwable, RpcException> errors)
-        implements ResponseBody.Streamed {
+/** The response to a unary call, read from the store while it is sent. */
+record StoredBody(ResponseReader reader, int sizeBytes, Runnable release, Call call) implements ResponseBody.Streamed {
     private static final int CHUNKS_PER_TASK = 3;
 
     /**
@@ -36,12 +24,7 @@ record StoredBody(
             var text = "grpc: trying to send message larger than max (" + size + " vs. " + Integer.MAX_VALUE + ")";
             throw new RpcException(new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
         }
-        return new StoredBody(
-                reader,
-                (int) size,
-                new Release(reader::close),
-                call.executor(Operation.Work.CHUNK),
-                call.responseErrors());
+        return new StoredBody(reader, (int) size, new Release(reader::close), call);
     }
 
     @Override
@@ -66,9 +49,9 @@ record StoredBody(
                     }
                 },
                 release);
-        return PullSource.of(() -> CompletableFuture.completedFuture(cursor), reads)
+        return PullSource.of(() -> CompletableFuture.completedFuture(cursor), call.executor(Operation.Work.CHUNK))
                 .mapAsync(1, written -> written)
-                .mapError(RuntimeException.class, errors::apply);
+                .mapError(RuntimeException.class, call::responseError);
     }
 
     @Override
