@@ -102,13 +102,12 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
 
     private final class Logic extends HandlerLogic implements WatchResponseSink {
         private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
-        private final AsyncCallback<ActorRef<WatchStream.Command>> onOpened = createAsyncCallback(this::opened);
+        private final AsyncCallback<Logic> onOpened = createAsyncCallback(Logic::requestMore);
         private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
         private final AsyncCallback<WatchStream.Request> onAuthenticated = createAsyncCallback(this::deliver);
         private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
         private final MemoryBudgets.Reservation memory = call.reserve(MemoryBudgets.Budget.LONG_LIVED, Limit.WATCHES);
 
-        private @Nullable ActorRef<WatchStream.Command> stream;
         private int unacknowledged;
         /** True while a request waits until this member can validate the caller's token. */
         private boolean authenticating;
@@ -132,18 +131,20 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
                 failStage(new RpcException(EtcdError.TOO_MANY_WATCHES));
                 return;
             }
-            opened.thenAccept(onOpened::invoke);
-            if (resumable) {
-                call.drainBeforeFailure(
-                        end -> opened.thenAccept(ref -> ref.tell(new WatchStream.Drain(() -> pool.execute(end)))));
-            }
+            opened.thenRun(() -> onOpened.invoke(this));
+            if (resumable) call.drainBeforeFailure(end -> tell(new WatchStream.Drain(() -> pool.execute(end))));
             call.member().watchHub().tell(new WatchHub.Open(this, opened));
         }
 
         @Override
         public void postStop() {
             memory.close();
-            opened.thenAccept(ref -> ref.tell(new WatchStream.Closed()));
+            tell(new WatchStream.Closed());
+        }
+
+        /** Sends a command to the stream actor as soon as it exists. Thread-safe. */
+        private void tell(WatchStream.Command command) {
+            opened.thenAccept(stream -> stream.tell(command));
         }
 
         // From the stream actor's thread.
@@ -164,7 +165,7 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
                     ? writer.apply(bodies)
                     : CompletableFuture.completedFuture(bodies).thenComposeAsync(writer, pool);
             sent.whenComplete((written, failure) -> {
-                if (failure == null) opened.thenAccept(ref -> ref.tell(new WatchStream.Delivered()));
+                if (failure == null) tell(new WatchStream.Delivered());
                 else onFailed.invoke(failure);
             });
         }
@@ -231,11 +232,6 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
 
         // From the stage's thread.
 
-        private void opened(ActorRef<WatchStream.Command> ref) {
-            stream = ref;
-            requestMore();
-        }
-
         private void receive(WatchRequest received) {
             var create = received.getCreateRequest();
             boolean overLimit = received.hasCreateRequest()
@@ -251,10 +247,9 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
         }
 
         private void deliver(WatchStream.Request request) {
-            if (stream == null) return; // nothing is pulled before the stream actor exists
             authenticating = false;
             unacknowledged++;
-            stream.tell(request);
+            tell(request);
             requestMore();
         }
 
