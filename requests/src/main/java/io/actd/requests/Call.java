@@ -290,7 +290,7 @@ public final class Call implements Requester {
 
     /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
     public @Nullable String userName() {
-        return processor.authenticator().userName(caller);
+        return processor.authenticator.userName(caller);
     }
 
     /**
@@ -310,7 +310,7 @@ public final class Call implements Requester {
     /** Authorizes the operation in the current state, and returns the permissions. */
     AuthChecks checkPermissions(AuthChecks.Mode mode) {
         boolean forStatus = policy.priority() == Priority.STATUS;
-        var checks = processor.authenticator().permissions(caller, forStatus, mode, this::onIdentified);
+        var checks = processor.authenticator.permissions(caller, forStatus, mode, this::onIdentified);
         if (checks.auth().enabled()) operation.authorize(checks, state());
         return checks;
     }
@@ -332,7 +332,7 @@ public final class Call implements Requester {
     public CompletableFuture<?> awaitToken() {
         var known = new CompletableFuture<Done>();
         Runnable complete = () -> known.complete(Done.getInstance());
-        if (!processor.authenticator().isTokenAhead(caller)) complete.run();
+        if (!processor.authenticator.isTokenAhead(caller)) complete.run();
         else ReadIndexWait.start(this, Consistency.LINEARIZABLE, complete, known::completeExceptionally);
         return known;
     }

@@ -133,12 +133,12 @@ final class CallSteps {
      * certificate or address, so that a flood of invalid tokens delays only itself.
      */
     private void verifyToken() {
-        if (!call.processor().authenticator().needsVerification(call.caller())) {
+        if (!call.processor().authenticator.needsVerification(call.caller())) {
             admit();
             return;
         }
         runOn(Work.VERIFY, () -> {
-            call.processor().authenticator().verify(call.caller());
+            call.processor().authenticator.verify(call.caller());
             call.identifyAgain();
             admit();
         });
@@ -266,7 +266,7 @@ final class CallSteps {
      */
     private void schedule() {
         if (call.operation() instanceof Command command) {
-            after(call.processor().proposer().awaitRoom(command, call), permit -> {
+            after(call.processor().proposer.awaitRoom(command, call), permit -> {
                 logPermit = permit;
                 execute(Work.LOOKUP);
             });
@@ -283,7 +283,7 @@ final class CallSteps {
         switch (call.operation()) {
             case StreamOperation stream when opensStream -> call.result().complete(stream.open(call));
             case Command command ->
-                call.processor().proposer().propose(command, call, this, Objects.requireNonNull(logPermit));
+                call.processor().proposer.propose(command, call, this, Objects.requireNonNull(logPermit));
             case Query query -> new QueryRunner(query, call, this).start();
             case Procedure procedure -> {
                 long begin = call.nanoTime();

@@ -225,7 +225,7 @@ final class Failover {
         // The leader does not know the caller of a forwarded request, so this member must be able to authorize it.
         boolean authorizes = !member.state().auth().enabled()
                 || (status.storeFault() == null
-                        && !call.processor().authenticator().isTokenAhead(call.caller()));
+                        && !call.processor().authenticator.isTokenAhead(call.caller()));
         boolean forwarded = policy.consistency() == Consistency.LEADER && authorizes;
         if (status.storeFault() != null && !forwarded) return status.storeFault();
 

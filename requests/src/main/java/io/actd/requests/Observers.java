@@ -55,7 +55,7 @@ public final class Observers {
         begin(method, call);
         CompletionStage<?> wait = null;
         try {
-            for (var listener : call.processor().listeners()) {
+            for (var listener : call.processor().listeners) {
                 if (!call.hasEnded()) wait = both(wait, listener.admit(method, call));
             }
             return wait;
@@ -72,7 +72,7 @@ public final class Observers {
     private synchronized void begin(RpcMethod<?> called, Call call) {
         if (begun) return;
         begun = true;
-        var listeners = call.processor().listeners();
+        var listeners = call.processor().listeners;
         var observers = new ArrayList<CallListener.Observer>(listeners.size());
         RuntimeException failure = null;
         for (var listener : listeners) {

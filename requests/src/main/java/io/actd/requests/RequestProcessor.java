@@ -32,15 +32,15 @@ public final class RequestProcessor {
 
     private final ActorSystem<?> system;
     final MemberApi member;
-    private final Authenticator authenticator;
+    final Authenticator authenticator;
     private final Map<Shared<?>, Object> shared = new ConcurrentHashMap<>();
     private final RequestSettings settings;
     private final Passwords passwords;
     private final RequestMetrics metrics;
-    private final List<CallListener> listeners;
+    final List<CallListener> listeners;
     private final ClientMemory memory;
     private final Scheduler scheduler;
-    private final Proposer proposer;
+    final Proposer proposer;
     private final LimitReporter limits;
     private final Map<MethodDescriptor, RequestMetrics.Rpc> counters = new ConcurrentHashMap<>();
 
@@ -222,10 +222,6 @@ public final class RequestProcessor {
         return scheduler;
     }
 
-    public List<CallListener> listeners() {
-        return listeners;
-    }
-
     public ActorSystem<?> system() {
         return system;
     }
@@ -260,14 +256,6 @@ public final class RequestProcessor {
     /** Returns what is wrong with the member. Unlike {@link #info}, it is cheap enough for every request. */
     public Fitness fitness() {
         return member.serviceStatus().fitness();
-    }
-
-    Authenticator authenticator() {
-        return authenticator;
-    }
-
-    Proposer proposer() {
-        return proposer;
     }
 
     Object shared(Shared<?> key) {
