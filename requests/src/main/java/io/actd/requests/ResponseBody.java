@@ -29,7 +29,7 @@ public interface ResponseBody {
         return new MessageBody(message, null);
     }
 
-    /** Returns the response; if it {@link #isStreamed is streamed}, without its key-values or events. */
+    /** Returns the response; if it is {@link Streamed}, without its key-values or events. */
     Message message();
 
     /** Returns the protobuf size of the whole response. */
@@ -38,10 +38,6 @@ public interface ResponseBody {
     /** Returns whether this only reports the progress of a watch, and so has nothing from the store's records. */
     default boolean isProgressNotification() {
         return false;
-    }
-
-    default boolean isStreamed() {
-        return this instanceof Streamed;
     }
 
     /** Returns a stream's response that is not streamed in a wire format, as consecutive parts. */
@@ -71,7 +67,7 @@ public interface ResponseBody {
      */
     default <R extends Message> R toSmall(Class<R> type) {
         close();
-        EtcdError.TOO_MANY_REQUESTS.throwIf(isStreamed());
+        EtcdError.TOO_MANY_REQUESTS.throwIf(this instanceof Streamed);
         return type.cast(message());
     }
 

@@ -5,7 +5,7 @@ import io.actd.protocol.election.LeaderRequest;
 import io.actd.protocol.election.LeaderResponse;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 
 /**
@@ -13,15 +13,12 @@ import io.actd.statemachine.operation.State;
  *
  * @param required whether it fails if there is none; otherwise the response then has only a header
  */
-public record ElectionLeader(LeaderRequest request, boolean required) implements Query {
+public record ElectionLeader(LeaderRequest request, boolean required) implements Query, SimpleOperation {
 
     @Override
     public Policy policy() {
         return Policy.read(Priority.LEASE, AuditKind.LOCK, Feature.ETCD, Consistency.LINEARIZABLE, ServedBy.VOTERS);
     }
-
-    @Override
-    public void validate(RequestLimits limits) {}
 
     @Override
     public void authorize(Permissions caller, State state) {

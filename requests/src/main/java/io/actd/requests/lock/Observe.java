@@ -105,7 +105,7 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
          * a request.
          */
         private WatchResponse read(ResponseBody body) {
-            if (body.isStreamed()) reserve(body.sizeBytes());
+            if (body instanceof ResponseBody.Streamed) reserve(body.sizeBytes());
             var response = (WatchResponse) body.readAll();
             if (WaitQueues.isRejected(response)) throw WaitQueues.failure(response.getCancelReason());
             return response;
