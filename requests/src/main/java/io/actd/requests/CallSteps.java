@@ -163,11 +163,8 @@ final class CallSteps {
     /** Step 5: rejects a request that is malformed in any state. */
     private void validate() {
         call.processor().failover.requireStore(call);
-        call.operation()
-                .validate(
-                        call.isNested()
-                                ? NO_LIMITS
-                                : call.processor().settings().limits());
+        var limits = call.isNested() ? NO_LIMITS : call.processor().settings().limits();
+        call.operation().validate(limits);
         authorize();
     }
 

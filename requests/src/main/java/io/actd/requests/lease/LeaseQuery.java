@@ -15,6 +15,7 @@ import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * A question to the lessor, which orders it after earlier writes and bounds its response. The permissions for keys are
@@ -37,12 +38,9 @@ public interface LeaseQuery extends Procedure, UserOperation {
         public CompletionStage<LeaseTimeToLiveResponse> execute(Call call) {
             var scheduler = call.processor().scheduler();
             var query = LeaseTimeToLiveRequest.newBuilder().setID(request.getID());
-            var ttl = scheduler
-                    .leaseLookups()
-                    .run(
-                            call,
-                            () -> ResponseCallback.ask(
-                                    callback -> call.member().forward(query, callback), LeaseTimeToLiveResponse.class));
+            Consumer<ResponseCallback> forward = callback -> call.member().forward(query, callback);
+            var lookups = scheduler.leaseLookups();
+            var ttl = lookups.run(call, () -> ResponseCallback.ask(forward, LeaseTimeToLiveResponse.class));
             return ttl.thenCompose(lease -> !request.getKeys() || lease.getTTL() < 0
                     ? ttl
                     : scheduler.submit(call, Work.CHUNK, () -> withKeys(lease, call)));

@@ -142,21 +142,14 @@ final class LockWaiter {
                     .deletion
                     .thenComposeAsync(deleted -> waitForPredecessor(entry, true), call.executor(Operation.Work.CHUNK));
         }
-        return waited
-                ? call.executeAs(
-                                user,
-                                new Range(RangeRequest.newBuilder()
-                                        .setKey(entry.key())
-                                        .build()),
-                                RangeResponse.class)
-                        .thenApply(now -> {
-                            // A key that was created at another revision is a new entry, at the tail of the queue.
-                            boolean lost = now.getKvsCount() == 0
-                                    || now.getKvs(0).getCreateRevision() != entry.createRevision();
-                            if (lost) throw WaitQueues.failure(SESSION_EXPIRED);
-                            return new Acquired(entry, now.getHeader());
-                        })
-                : CompletableFuture.completedStage(new Acquired(entry, entry.header()));
+        if (!waited) return CompletableFuture.completedStage(new Acquired(entry, entry.header()));
+        var read = new Range(RangeRequest.newBuilder().setKey(entry.key()).build());
+        return call.executeAs(user, read, RangeResponse.class).thenApply(now -> {
+            // A key that was created at another revision is a new entry, at the tail of the queue.
+            boolean lost = now.getKvsCount() == 0 || now.getKvs(0).getCreateRevision() != entry.createRevision();
+            if (lost) throw WaitQueues.failure(SESSION_EXPIRED);
+            return new Acquired(entry, now.getHeader());
+        });
     }
 
     /** Returns whether the key exists and was created at that revision or earlier. */
