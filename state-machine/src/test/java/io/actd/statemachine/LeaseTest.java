@@ -53,7 +53,7 @@ class LeaseTest {
         assertEquals(StateMachineFixture.HEADERS.at(1), response.getHeader());
         assertEquals("", response.getError());
         assertNull(applied.events());
-        assertEquals(List.of(new LeaseChange.Granted(11, 60, 0)), applied.leaseChanges());
+        assertEquals(List.of(new LeaseChange.Granted(11, 60, 0, 0)), applied.leaseChanges());
     }
 
     @Test
@@ -77,7 +77,7 @@ class LeaseTest {
                 "too large comes first");
         assertEquals(EtcdError.LEASE_NOT_FOUND, errorOf(machine.apply(StateMachineFixture.grantCommand(0, 10))));
         machine.grant(4, 10);
-        assertEquals(List.of(new LeaseInfo(-3, 10, 0, 0), new LeaseInfo(4, 10, 0, 0)), leases().all());
+        assertEquals(List.of(new LeaseInfo(-3, 10, 0, 0, 0), new LeaseInfo(4, 10, 0, 0, 0)), leases().all());
     }
 
     @Test
@@ -139,12 +139,12 @@ class LeaseTest {
         machine.grant(11, 600);
         var applied = checkpoint(11, 400);
         assertEquals(
-                List.of(new LeaseChange.Checkpointed(new LeaseInfo(11, 600, 0, 0), new LeaseInfo(11, 600, 400, 0))),
+                List.of(new LeaseChange.Checkpointed(new LeaseInfo(11, 600, 0, 0, 0), new LeaseInfo(11, 600, 400, 0, 0))),
                 applied.leaseChanges());
         machine.reopen();
-        assertEquals(new LeaseInfo(11, 600, 400, 0), leases().find(11));
+        assertEquals(new LeaseInfo(11, 600, 400, 0, 0), leases().find(11));
         checkpoint(11, 0);
-        assertEquals(new LeaseInfo(11, 600, 0, 0), leases().find(11));
+        assertEquals(new LeaseInfo(11, 600, 0, 0, 0), leases().find(11));
         assertEquals(List.of(), checkpoint(404, 3).leaseChanges());
     }
 
@@ -160,7 +160,7 @@ class LeaseTest {
         machine.put(put("c", "1").setLease(11));
         machine.put("c", "2");
         machine.reopen();
-        assertEquals(List.of(new LeaseInfo(-12, 70, 0, 0), new LeaseInfo(11, 60, 0, 0)), leases().all());
+        assertEquals(List.of(new LeaseInfo(-12, 70, 0, 0, 0), new LeaseInfo(11, 60, 0, 0, 0)), leases().all());
         assertEquals(Set.of(bytes("a"), bytes("b")), Set.copyOf(StateMachineFixture.keysOf(leases(), 11)));
         assertEquals(List.of(), StateMachineFixture.keysOf(leases(), -12));
         assertEquals(List.of(), StateMachineFixture.keysOf(leases(), 404));

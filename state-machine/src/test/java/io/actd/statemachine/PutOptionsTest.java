@@ -57,7 +57,7 @@ class PutOptionsTest {
     @Test
     void putWithTtl_grantsLeaseWhoseExpiryDeletesTheKey() {
         var applied = machine.apply(withTtl(7).setPut(put("a", "1")));
-        assertEquals(List.of(new LeaseChange.Granted(7, 30, 7)), applied.leaseChanges());
+        assertEquals(List.of(new LeaseChange.Granted(7, 30, 7, 0)), applied.leaseChanges());
         assertEquals(7, machine.range(get("a")).getKvs(0).getLease());
 
         var expired = machine.apply(StateMachineFixture.revokeCommand(7).addLeaseGrantIds(7));
@@ -70,7 +70,7 @@ class PutOptionsTest {
         machine.apply(withTtl(7).setPut(put("a", "1")));
         machine.reopen();
         var applied = machine.apply(withTtl(8).setPut(put("a", "2")));
-        assertEquals(List.of(new LeaseChange.Granted(8, 30, 8), new LeaseChange.Revoked(7)), applied.leaseChanges());
+        assertEquals(List.of(new LeaseChange.Granted(8, 30, 8, 0), new LeaseChange.Revoked(7)), applied.leaseChanges());
         machine.crash();
         assertEquals(List.of(8L), leases());
         assertEquals(EtcdError.LEASE_NOT_FOUND, errorOf(machine.apply(StateMachineFixture.revokeCommand(7))));

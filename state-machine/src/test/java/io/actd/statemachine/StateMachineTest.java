@@ -157,7 +157,7 @@ class StateMachineTest {
         var leases = machine.state().leases();
         assertEquals(model.leases().size(), leases.all().size());
         model.leases().forEach((id, ttl) -> {
-            assertEquals(new LeaseTable.LeaseInfo(id, ttl, 0, 0), leases.find(id));
+            assertEquals(new LeaseTable.LeaseInfo(id, ttl, 0, 0, 0), leases.find(id));
             assertEquals(
                     Set.copyOf(model.keysOf(id)), Set.copyOf(StateMachineFixture.keysOf(leases, id)), "lease " + id);
         });

@@ -68,7 +68,7 @@ class LeaseExpiryQueueTest {
     @Test
     void fewLeases_areNotSpread() { // spec L-6
         var infos = LongStream.range(0, 999)
-                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
+                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0, 0))
                 .toList();
         var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
         assertEquals(999, queue.pollExpired(11_001, 10_000).size());
@@ -78,7 +78,7 @@ class LeaseExpiryQueueTest {
     void manyLeasesAtPromotion_areSpreadButNeverEarly() { // spec L-6, track record L9
         int count = 100_000;
         var infos = LongStream.range(0, count)
-                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
+                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0, 0))
                 .toList();
         var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
         assertEquals(0, queue.pollExpired(11_000, count).size());
@@ -108,7 +108,7 @@ class LeaseExpiryQueueTest {
     @Test
     void termsTooShortToCheckpointAllLeases_eachLeaseGetsItsTurn() {
         var infos = LongStream.range(0, 5000)
-                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
+                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0, 0))
                 .toList();
         var checkpointed = new HashSet<Long>();
         for (int term = 1; term <= 20; term++) {
@@ -121,7 +121,7 @@ class LeaseExpiryQueueTest {
 
     @Test
     void checkpointAfterPromotion_excludesTheExtension() { // spec L-6, L-7, track record L2
-        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0)), info -> 10_000, 0, 1000, 500);
+        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0, 0)), info -> 10_000, 0, 1000, 500);
         assertEquals(10, queue.pollCheckpoints(500, 10).getFirst().checkpointSeconds);
         assertEquals(9, queue.pollCheckpoints(1001, 10).getFirst().checkpointSeconds);
         assertEquals(8, queue.pollCheckpoints(2001, 10).getFirst().checkpointSeconds);
@@ -129,7 +129,7 @@ class LeaseExpiryQueueTest {
 
     @Test
     void checkpointAfterRenewal_isTheFullTtl() { // spec L-7
-        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0)), info -> 10_000, 0, 1000, 500);
+        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0, 0)), info -> 10_000, 0, 1000, 500);
         var lease = queue.find(1);
         assertNotNull(lease);
         queue.renew(lease, 100);
@@ -151,7 +151,7 @@ class LeaseExpiryQueueTest {
     @Test
     void spreadLeaseIsRenewed_expiresAfterItsTtl() { // spec L-6
         var infos = LongStream.rangeClosed(1, 10_000)
-                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
+                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0, 0))
                 .toList();
         var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
         var last = Objects.requireNonNull(queue.find(10_000));

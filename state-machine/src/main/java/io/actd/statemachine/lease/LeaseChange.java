@@ -8,12 +8,7 @@ public sealed interface LeaseChange {
      *
      * @param clientHash equal for the grants of one client; 0 if it is unknown
      */
-    record Granted(long leaseId, long ttlSeconds, long grantId, int clientHash) implements LeaseChange {
-        /** Creates the grant of an unknown client. */
-        public Granted(long leaseId, long ttlSeconds, long grantId) {
-            this(leaseId, ttlSeconds, grantId, 0);
-        }
-    }
+    record Granted(long leaseId, long ttlSeconds, long grantId, int clientHash) implements LeaseChange {}
 
     /** A remaining TTL was recorded. Both values are the instances that the table has held. */
     record Checkpointed(LeaseTable.LeaseInfo before, LeaseTable.LeaseInfo after) implements LeaseChange {}

@@ -37,11 +37,6 @@ public final class LeaseTable {
      * @param ownerId see {@link LeaseTable#setOwner}; 0 for none
      */
     public record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId, long ownerId) {
-        /** Creates a lease without an owner. */
-        public LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
-            this(leaseId, ttlSeconds, remainingSeconds, grantId, 0);
-        }
-
         /**
          * Returns whether a put with a TTL granted the lease, which then ends with its last key. Such a lease has no
          * grant request, and uses its own ID as its grant ID.
@@ -170,8 +165,8 @@ public final class LeaseTable {
 
     /** Creates a lease without an owner. */
     public void grant(long leaseId, long ttlSeconds, long grantId) {
-        store(new LeaseInfo(leaseId, ttlSeconds, 0, grantId));
-        changes.add(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
+        store(new LeaseInfo(leaseId, ttlSeconds, 0, grantId, 0));
+        changes.add(new LeaseChange.Granted(leaseId, ttlSeconds, grantId, 0)); // commit() adds the client
     }
 
     /** Gives a lease that was just granted an owner, against whom it counts until it ends. */
