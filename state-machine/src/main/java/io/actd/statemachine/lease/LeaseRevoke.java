@@ -10,7 +10,7 @@ import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.List;
 
@@ -19,7 +19,7 @@ import java.util.List;
  *
  * @param grantIds for an expiry, the grant that has expired; empty for a client's request
  */
-public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) implements Command {
+public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) implements Command, SimpleOperation {
     /** Creates a client's request. */
     public LeaseRevoke(LeaseRevokeRequest request) {
         this(request, List.of());
@@ -29,9 +29,6 @@ public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) imple
     public Policy policy() {
         return Policy.write(Priority.LEASE, AuditKind.LEASE, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.DEDUPLICATED);
     }
-
-    @Override
-    public void validate(RequestLimits limits) {}
 
     @Override
     public void authorize(Permissions caller, State state) {
