@@ -1,6 +1,7 @@
 package io.actd.statemachine.cluster;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
@@ -14,7 +15,6 @@ import io.actd.protocol.api.Member;
 import io.actd.raft.Membership;
 import io.actd.statemachine.operation.State;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -288,7 +288,7 @@ public final class ClusterTable {
     private void replace(List<Member> changed) {
         changed.sort(Comparator.comparing(Member::getID, Long::compareUnsigned));
         members = List.copyOf(changed);
-        membership = membership(changed, registrations);
+        membership = membership(Maps.toMap(changed, member -> registrationOf(member.getID())));
     }
 
     /** Returns the table of a state. */
@@ -298,28 +298,20 @@ public final class ClusterTable {
 
     /** Reads the Raft membership without loading the table. Blocking I/O. */
     public static Membership readMembership(Backend.View view) {
-        var members = new ArrayList<Member>();
-        var registrations = new HashMap<Long, MemberRegistration>();
+        var members = new HashMap<Member, MemberRegistration>();
         try (var records = view.scan(Bucket.MEMBERS, new byte[0], null)) {
             while (records.next()) {
-                var member = MemberJson.member(records.value());
-                members.add(member);
-                registrations.put(member.getID(), MemberJson.registration(records.value()));
+                members.put(MemberJson.member(records.value()), MemberJson.registration(records.value()));
             }
         }
-        return membership(members, registrations);
+        return membership(members);
     }
 
-    /** Derives the Raft membership. Members without an entry in {@code registrations} have the default one. */
-    private static Membership membership(Collection<Member> members, Map<Long, MemberRegistration> registrations) {
+    private static Membership membership(Map<Member, MemberRegistration> members) {
         var voters = new TreeSet<Long>();
         var learners = new TreeSet<Long>();
-        for (Member member : members) {
-            boolean isVoter = registrations
-                    .getOrDefault(member.getID(), MemberRegistration.DEFAULT)
-                    .isVoter(member);
-            (isVoter ? voters : learners).add(member.getID());
-        }
+        members.forEach(
+                (member, registration) -> (registration.isVoter(member) ? voters : learners).add(member.getID()));
         return Membership.of(voters, learners);
     }
 
