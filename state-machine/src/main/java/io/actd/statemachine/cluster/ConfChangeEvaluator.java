@@ -26,8 +26,7 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         var unknownFields = change.getUnknownFields().asMap().keySet();
         if (!unknownFields.isEmpty()) throw cluster.unknown("a conf change with the fields " + unknownFields);
         long id = change.getNodeId();
-        EtcdError.MEMBER_NOT_FOUND.throwIf(cluster.wasRemoved(id)); // spec H-7, M-8
-        var context = context(change);
+        var context = checkedContext(change);
         var automatic = context.details() == null
                 ? null
                 : new AutomaticChange(change.getType(), context.member(), context.replaces(), context.details());
@@ -36,18 +35,14 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
             var voters = cluster.membership().voters();
             effect.run();
             long removedId = cluster.wasRemoved(id) ? id : context.replaces();
-            cluster.rules()
-                    .onApplied(
-                            automatic,
-                            removedId,
-                            !voters.equals(cluster.membership().voters()));
+            boolean votersChanged = !voters.equals(cluster.membership().voters());
+            cluster.rules().onApplied(automatic, removedId, votersChanged);
         });
     }
 
     /** Like {@link #evaluate}, for a change in etcd's log. The effect modifies only the members. */
     Runnable evaluateManual(ConfChange change) {
-        EtcdError.MEMBER_NOT_FOUND.throwIf(cluster.wasRemoved(change.getNodeId()));
-        return manual(change.getType(), change.getNodeId(), context(change));
+        return manual(change.getType(), change.getNodeId(), checkedContext(change));
     }
 
     private Runnable manual(ConfChange.Type type, long id, ConfChanges.Context context) {
@@ -145,8 +140,9 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         }
     }
 
-    private static ConfChanges.Context context(ConfChange change) {
+    private ConfChanges.Context checkedContext(ConfChange change) {
         long id = change.getNodeId();
+        EtcdError.MEMBER_NOT_FOUND.throwIf(cluster.wasRemoved(id)); // spec H-7, M-8
         var context = ConfChanges.context(change);
         long named = context.member().getID();
         Invariant.check(named == id, "conf-change-names-one-member", named, id);
