@@ -96,6 +96,7 @@ public final class EtcdMembers {
      *     release: the addition of a second learner, and the promotion of a learner whose peer URLs were updated.
      */
     public void apply(Entry entry, EtcdMembers stored) throws IOException {
+        if (isRejectedPromotion(entry, stored)) return;
         var bytes = entry.payload().bytes();
         try {
             if (entry.type() == Entry.Type.CONF_CHANGE) apply(ConfChanges.parse(bytes), stored);
@@ -107,7 +108,6 @@ public final class EtcdMembers {
 
     private void apply(ConfChange change, EtcdMembers stored) {
         long id = change.getNodeId();
-        if (isRejectedPromotion(change, stored)) return;
         boolean accepted = stored.table.find(id) != null || stored.table.wasRemoved(id);
         new ConfChangeEvaluator(table, accepted ? Integer.MAX_VALUE : 1)
                 .evaluateManual(change)
@@ -120,11 +120,8 @@ public final class EtcdMembers {
 
     /** Returns whether the next entry is a promotion that etcd rejects, although actd would apply it. */
     public boolean isRejectedPromotion(Entry entry, EtcdMembers stored) {
-        return entry.type() == Entry.Type.CONF_CHANGE
-                && isRejectedPromotion(ConfChanges.parse(entry.payload().bytes()), stored);
-    }
-
-    private boolean isRejectedPromotion(ConfChange change, EtcdMembers stored) {
+        if (entry.type() != Entry.Type.CONF_CHANGE) return false;
+        var change = ConfChanges.parse(entry.payload().bytes());
         long id = change.getNodeId();
         return change.getType() == ConfChange.Type.AddNode && updatedLearners.contains(id) && !stored.hasRaftVoter(id);
     }
