@@ -14,31 +14,28 @@ import java.util.function.Function;
  * operation of its own txn (spec TX-6).
  *
  * @param succeeded whether the compares held
+ * @param ops the operations of the branch taken
  * @param nested paths of the nested txns among {@link #ops}, in order
  */
-record TxnPath(TxnRequest txn, boolean succeeded, List<TxnPath> nested) {
+record TxnPath(boolean succeeded, List<RequestOp> ops, List<TxnPath> nested) {
     static TxnPath choose(TxnReadView before, TxnRequest txn) {
         boolean succeeded = CompareEvaluator.allHold(before, txn.getCompareList());
+        var ops = succeeded ? txn.getSuccessList() : txn.getFailureList();
         List<TxnPath> nested = List.of();
-        for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
+        for (RequestOp op : ops) {
             if (!op.hasRequestTxn()) continue;
             if (nested.isEmpty()) nested = new ArrayList<>();
             nested.add(choose(before, op.getRequestTxn()));
         }
-        return new TxnPath(txn, succeeded, nested);
-    }
-
-    /** The operations of the branch taken. */
-    List<RequestOp> ops() {
-        return succeeded ? txn.getSuccessList() : txn.getFailureList();
+        return new TxnPath(succeeded, ops, nested);
     }
 
     /** The operations on the path in the order in which they run, without the nested txns themselves. */
     List<RequestOp> leaves() {
-        if (nested.isEmpty()) return ops();
+        if (nested.isEmpty()) return ops;
         var leaves = new ArrayList<RequestOp>();
         var paths = nested.iterator();
-        for (var op : ops()) leaves.addAll(op.hasRequestTxn() ? paths.next().leaves() : List.of(op));
+        for (var op : ops) leaves.addAll(op.hasRequestTxn() ? paths.next().leaves() : List.of(op));
         return leaves;
     }
 
@@ -49,7 +46,7 @@ record TxnPath(TxnRequest txn, boolean succeeded, List<TxnPath> nested) {
     TxnResponse.Builder execute(Function<RequestOp, ResponseOp.Builder> leaf) {
         var response = TxnResponse.newBuilder().setSucceeded(succeeded).setHeader(ResponseHeader.getDefaultInstance());
         var paths = nested.iterator();
-        for (var op : ops()) {
+        for (var op : ops) {
             response.addResponses(
                     op.hasRequestTxn()
                             ? ResponseOp.newBuilder()
