@@ -58,8 +58,8 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
         var txn = withFinalKeys(0); // sequential puts with the same prefix are not duplicates
         validate(txn, limits, limits.maxTxnOps());
         EtcdError.TOO_MANY_OPS.throwIf(operations(txn) > Math.max(MAX_NESTED_OPS, 3L * limits.maxTxnOps()));
-        EtcdError.DUPLICATE_KEY.throwIf(
-                TxnOverlaps.existIn(txn.getSuccessList()) || TxnOverlaps.existIn(txn.getFailureList()));
+        TxnOverlaps.requireNone(txn.getSuccessList());
+        TxnOverlaps.requireNone(txn.getFailureList());
     }
 
     /** Checks in the order of spec TX-1. The limit shrinks with depth, so it also bounds the recursion (spec TX-2). */

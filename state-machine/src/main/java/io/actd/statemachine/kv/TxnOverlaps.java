@@ -3,6 +3,7 @@ package io.actd.statemachine.kv;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RequestOp;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,14 +20,12 @@ final class TxnOverlaps {
     private final Set<ByteString> puts = new HashSet<>();
     private final Set<ByteString> deletedKeys = new HashSet<>();
     private final List<KeyRange> deletedRanges = new ArrayList<>();
-    private boolean found;
 
     private TxnOverlaps() {}
 
-    /** True if one of the operations changes what another one puts. */
-    static boolean existIn(List<RequestOp> ops) {
-        if (ops.isEmpty() || (ops.size() == 1 && !ops.get(0).hasRequestTxn())) return false;
-        return collect(ops).found;
+    /** Rejects the operations if one of them changes what another one puts. */
+    static void requireNone(List<RequestOp> ops) {
+        if (ops.size() > 1 || (ops.size() == 1 && ops.get(0).hasRequestTxn())) collect(ops);
     }
 
     /**
@@ -63,11 +62,10 @@ final class TxnOverlaps {
     }
 
     private void put(ByteString key) {
-        if (!puts.add(key) || isDeleted(key)) found = true;
+        EtcdError.DUPLICATE_KEY.throwIf(!puts.add(key) || isDeleted(key));
     }
 
     private void nested(TxnOverlaps success, TxnOverlaps failure) {
-        found |= success.found || failure.found;
         for (ByteString key : success.puts) put(key);
         for (ByteString key : failure.puts) {
             if (!success.puts.contains(key)) put(key);
