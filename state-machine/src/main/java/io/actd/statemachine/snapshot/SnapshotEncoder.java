@@ -69,7 +69,8 @@ public final class SnapshotEncoder implements AutoCloseable {
     private byte @Nullable [] resumeAfter;
     private boolean trailerEncoded;
 
-    private SnapshotEncoder(Backend.View view, long incarnationId, int chunkBytes) {
+    /** Takes ownership of the view, unless it throws. */
+    SnapshotEncoder(Backend.View view, long incarnationId, int chunkBytes) {
         this.view = view;
         this.metadata = ConsistentIndex.read(view);
         this.chunkBytes = chunkBytes;
@@ -84,23 +85,16 @@ public final class SnapshotEncoder implements AutoCloseable {
         var checkpoint = state.store().checkpoint();
         long bytes = checkpoint.sizeBytes();
         var file = checkpoint.openFile();
+        Backend.View view = null;
         try {
-            var encoder = of(state.maintenance().flushedView(), incarnationId, chunkBytes);
+            view = state.maintenance().flushedView();
+            var encoder = new SnapshotEncoder(view, incarnationId, chunkBytes);
             encoder.checkpoint = file;
             encoder.checkpointBytes = bytes;
             return encoder;
         } catch (Throwable e) {
             closeQuietly(file);
-            throw e;
-        }
-    }
-
-    /** Takes ownership of the view. */
-    static SnapshotEncoder of(Backend.View view, long incarnationId, int chunkBytes) {
-        try {
-            return new SnapshotEncoder(view, incarnationId, chunkBytes);
-        } catch (Throwable e) {
-            view.close();
+            if (view != null) view.close();
             throw e;
         }
     }

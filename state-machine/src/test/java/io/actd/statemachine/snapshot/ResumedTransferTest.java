@@ -69,7 +69,7 @@ class ResumedTransferTest {
 
     /** Returns the number of chunks sent. */
     private int transfer(int maxChunks, boolean sendsDigests) {
-        try (var encoder = SnapshotEncoder.of(sender.view(), CLUSTER, 2048);
+        try (var encoder = new SnapshotEncoder(sender.view(), CLUSTER, 2048);
                 var restorer = new SnapshotRestorer(received(), environment, CLUSTER, encoder.metadata())) {
             for (int chunks = 1; ; chunks++) {
                 var chunk = encoder.next();

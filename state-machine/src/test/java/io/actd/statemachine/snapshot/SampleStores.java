@@ -53,7 +53,7 @@ final class SampleStores {
 
     static List<SnapshotEncoder.Chunk> chunks(Backend backend, int chunkBytes) {
         var chunks = new ArrayList<SnapshotEncoder.Chunk>();
-        try (var snapshot = SnapshotEncoder.of(backend.view(), CLUSTER, chunkBytes)) {
+        try (var snapshot = new SnapshotEncoder(backend.view(), CLUSTER, chunkBytes)) {
             do {
                 chunks.add(snapshot.next());
             } while (!chunks.getLast().last());

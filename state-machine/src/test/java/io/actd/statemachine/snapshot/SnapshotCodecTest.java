@@ -62,7 +62,7 @@ class SnapshotCodecTest {
     void writesDuringEncoding_areNotInTheSnapshot() {
         var original = SampleStores.random(1, 42, 3);
         var before = SampleStores.records(original);
-        try (var snapshot = SnapshotEncoder.of(original.view(), CLUSTER, 50)) {
+        try (var snapshot = new SnapshotEncoder(original.view(), CLUSTER, 50)) {
             var restorer = new SnapshotRestorer(received, ENVIRONMENT, CLUSTER, snapshot.metadata());
             for (long index = 43; ; index++) {
                 var later = new WriteBatch();
