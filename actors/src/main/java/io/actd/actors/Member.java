@@ -304,10 +304,8 @@ public final class Member {
         var environment = dependencies.environment();
         var reports = context.messageAdapter(StartDriver.Report.class, FromStartDriver::new);
         var driver = StartDriver.create(settings, config, environment, reports);
-        startDriver = context.spawn(
-                Supervision.stopOnFailure(driver, environment.failpoints()),
-                "start-driver",
-                DispatcherSelector.blocking());
+        var supervised = Supervision.stopOnFailure(driver, environment.failpoints());
+        startDriver = context.spawn(supervised, "start-driver", DispatcherSelector.blocking());
         context.watch(startDriver);
     }
 

@@ -156,13 +156,9 @@ final class MemberFitness {
         if (member.status().term() == handoverTerm && !hasPassed(HANDOVER_PAUSE, handoverNanos)) return;
         handoverTerm = member.status().term();
         handoverNanos = clock.nanoTime();
-        log.atWarn()
-                .addKeyValue(
-                        "measured",
-                        TextFormat.shortDebugString(member.voters().own().measured()))
-                .log(
-                        "this member hands over the leadership, because {}",
-                        handover.reason().text());
+        var measured = TextFormat.shortDebugString(member.voters().own().measured());
+        var reason = handover.reason().text();
+        log.atWarn().addKeyValue("measured", measured).log("this member hands over the leadership, because {}", reason);
         context.spawnAnonymous(LeadershipHandover.create(member, config, handover));
     }
 

@@ -408,9 +408,8 @@ public final class Call implements Requester {
 
     @Override
     public long remainingNanos() {
-        return caller.deadlineNanos() == 0
-                ? Long.MAX_VALUE
-                : caller.deadlineNanos() - state().clock().clientNanoTime();
+        if (caller.deadlineNanos() == 0) return Long.MAX_VALUE;
+        return caller.deadlineNanos() - state().clock().clientNanoTime();
     }
 
     /**

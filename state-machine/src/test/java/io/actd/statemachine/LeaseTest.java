@@ -139,7 +139,8 @@ class LeaseTest {
         machine.grant(11, 600);
         var applied = checkpoint(11, 400);
         assertEquals(
-                List.of(new LeaseChange.Checkpointed(new LeaseInfo(11, 600, 0, 0, 0), new LeaseInfo(11, 600, 400, 0, 0))),
+                List.of(new LeaseChange.Checkpointed(
+                        new LeaseInfo(11, 600, 0, 0, 0), new LeaseInfo(11, 600, 400, 0, 0))),
                 applied.leaseChanges());
         machine.reopen();
         assertEquals(new LeaseInfo(11, 600, 400, 0, 0), leases().find(11));

@@ -48,9 +48,8 @@ public record DuplicateBootstrapDetector(
         var other = ClusterDescription.of(response);
         if (other.incarnation().id() == incarnation.id()) return Evidence.NONE;
         if (other.id() != clusterId) return expected ? ifRecovered(other) : Evidence.NONE;
-        return other.members().stream().anyMatch(member -> isPredecessor(member, other))
-                ? liveness(response)
-                : ifRecovered(other);
+        boolean hasPredecessor = other.members().stream().anyMatch(member -> isPredecessor(member, other));
+        return hasPredecessor ? liveness(response) : ifRecovered(other);
     }
 
     /**

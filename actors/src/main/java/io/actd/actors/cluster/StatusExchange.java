@@ -129,8 +129,7 @@ public final class StatusExchange {
     }
 
     private MemberStatus unknown(long id) {
-        return MemberStatus.newBuilder()
-                .setReachable(member.connections().isConnected(id))
-                .build();
+        boolean connected = member.connections().isConnected(id);
+        return MemberStatus.newBuilder().setReachable(connected).build();
     }
 }

@@ -175,9 +175,8 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
      */
     private @Nullable String replacementReason() {
         if (damage.tableDamage() != null) return damage.tableDamage();
-        return awaitsRepair && fetcher.hasGivenUp()
-                ? "the next entry needs a damaged record that no peer supplies"
-                : null;
+        if (awaitsRepair && fetcher.hasGivenUp()) return "the next entry needs a damaged record that no peer supplies";
+        return null;
     }
 
     /**

@@ -82,9 +82,8 @@ public record LeaseListings(ReadApi member) {
                 : expiries.stream().sorted(BY_TIME).map(Expiry::leaseId);
         var response = LeaseLeasesResponse.newBuilder();
         ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
-        return Outcome.success(
-                response.setHeader(member.header(member.state().store().revision()))
-                        .build());
+        var header = member.header(member.state().store().revision());
+        return Outcome.success(response.setHeader(header).build());
     }
 
     private long maxBytes() {

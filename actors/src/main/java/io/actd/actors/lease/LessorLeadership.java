@@ -137,12 +137,10 @@ final class LessorLeadership {
         confirmed = true;
         lastActiveNanos = clock.nanoTime();
         if (leases == null) {
+            var all = member.state().leases().all();
+            long extensionMillis = settings.electionTimeoutMillis();
             leases = LeaseExpiryQueue.forNewLeader(
-                    member.state().leases().all(),
-                    this::remainingMillis,
-                    nowMillis(),
-                    settings.electionTimeoutMillis(),
-                    settings.checkpointMillis());
+                    all, this::remainingMillis, nowMillis(), extensionMillis, settings.checkpointMillis());
             leases.scheduleFirstCheckpoints(nowMillis(), leaseClock.previousTermMillis(), term);
         }
         return true;

@@ -60,10 +60,8 @@ public record Voters(HealthReport own, List<Voter> others, long marginMillis) {
                         connections.healthOf(id),
                         connections.connectedNanos(id),
                         member.reachability().isReachable(id)));
-        return new Voters(
-                connections.healthOf(member.memberId()),
-                others.toList(),
-                Math.max(MIN_MARGIN_MILLIS, electionTimeout.toMillis() / 20));
+        long marginMillis = Math.max(MIN_MARGIN_MILLIS, electionTimeout.toMillis() / 20);
+        return new Voters(connections.healthOf(member.memberId()), others.toList(), marginMillis);
     }
 
     /** Returns how many of the other voters have such a report. */

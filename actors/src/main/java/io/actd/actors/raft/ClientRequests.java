@@ -51,10 +51,8 @@ final class ClientRequests {
         this.dependencies = dependencies;
         this.pending = dependencies.pending();
         this.batcher = new RequestBatcher(pending, dependencies.metrics());
-        this.timeouts = new TimeoutClassifier(
-                dependencies.connections(),
-                dependencies.memberId(),
-                dependencies.config().electionTimeout().toNanos());
+        long electionNanos = dependencies.config().electionTimeout().toNanos();
+        this.timeouts = new TimeoutClassifier(dependencies.connections(), dependencies.memberId(), electionNanos);
     }
 
     // ---- submitting

@@ -34,9 +34,8 @@ final class ResponseQueue {
 
     /** Returns how many more responses may be queued. */
     int capacity() {
-        return bytes >= settings.fairShare(settings.queue().bytes())
-                ? 0
-                : Math.max(0, settings.queue().responses() - queue.size());
+        if (bytes >= settings.fairShare(settings.queue().bytes())) return 0;
+        return Math.max(0, settings.queue().responses() - queue.size());
     }
 
     boolean hasCapacity() {
@@ -82,7 +81,8 @@ final class ResponseQueue {
     void sendNow(Watcher watch, DeferredWatchResponse response) {
         watch.idle = false;
         watch.resumeRevision = watch.next + 1;
-        source.metrics().count(MemberCounter.WATCH_EVENTS_SENT, response.extent().events());
+        source.metrics()
+                .count(MemberCounter.WATCH_EVENTS_SENT, response.extent().events());
         busy = true;
         sink.send(List.of(response));
     }

@@ -234,10 +234,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         if (subscribers.isEmpty() || ++recentCompactions > 1) return;
         for (var stream : subscribers.keySet()) sendPublished(stream, ProgressNotifier.Cause.COMPACTION);
         var self = getContext().getSelf();
-        source.clock()
-                .schedule(
-                        PROGRESS_PAUSE_PER_WATCH.multipliedBy(watches + subscribers.size()),
-                        () -> self.tell(new ProgressAllowed()));
+        var pause = PROGRESS_PAUSE_PER_WATCH.multipliedBy(watches + subscribers.size());
+        source.clock().schedule(pause, () -> self.tell(new ProgressAllowed()));
     }
 
     private void onProgressAllowed() {

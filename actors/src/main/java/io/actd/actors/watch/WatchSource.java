@@ -36,11 +36,7 @@ public record WatchSource(
     }
 
     public static WatchSource of(ReadApi member, MemberMetrics metrics) {
-        return new WatchSource(
-                () -> member.state().store(),
-                member::header,
-                member.blockingExecutor(),
-                member.state().current().clock(),
-                metrics);
+        var clock = member.state().current().clock();
+        return new WatchSource(() -> member.state().store(), member::header, member.blockingExecutor(), clock, metrics);
     }
 }

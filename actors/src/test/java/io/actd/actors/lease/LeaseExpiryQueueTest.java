@@ -121,7 +121,8 @@ class LeaseExpiryQueueTest {
 
     @Test
     void checkpointAfterPromotion_excludesTheExtension() { // spec L-6, L-7, track record L2
-        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0, 0)), info -> 10_000, 0, 1000, 500);
+        var queue =
+                LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0, 0)), info -> 10_000, 0, 1000, 500);
         assertEquals(10, queue.pollCheckpoints(500, 10).getFirst().checkpointSeconds);
         assertEquals(9, queue.pollCheckpoints(1001, 10).getFirst().checkpointSeconds);
         assertEquals(8, queue.pollCheckpoints(2001, 10).getFirst().checkpointSeconds);
@@ -129,7 +130,8 @@ class LeaseExpiryQueueTest {
 
     @Test
     void checkpointAfterRenewal_isTheFullTtl() { // spec L-7
-        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0, 0)), info -> 10_000, 0, 1000, 500);
+        var queue =
+                LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0, 0)), info -> 10_000, 0, 1000, 500);
         var lease = queue.find(1);
         assertNotNull(lease);
         queue.renew(lease, 100);

@@ -120,10 +120,8 @@ final class Http2Exchange extends Exchange {
     @Override
     void allow(int bytes) {
         try {
-            handler.decoder()
-                    .flowController()
-                    .incrementWindowSize(
-                            stream, bytes + Math.max(STREAM_WINDOW_BYTES, connection.port.settings.initialWindowBytes));
+            int windowBytes = Math.max(STREAM_WINDOW_BYTES, connection.port.settings.initialWindowBytes);
+            handler.decoder().flowController().incrementWindowSize(stream, bytes + windowBytes);
             connection.flushSoon();
         } catch (Http2Exception e) {
             handler.onError(context, true, e);

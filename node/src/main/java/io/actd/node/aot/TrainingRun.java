@@ -111,9 +111,8 @@ public final class TrainingRun {
             var status = status(member);
             if (status.getLeader() != id
                     && status.getLeader() == status.getHeader().getMemberId()) {
-                member.call(
-                        MaintenanceGrpc.getMoveLeaderMethod(),
-                        MoveLeaderRequest.newBuilder().setTargetID(id).build());
+                var move = MoveLeaderRequest.newBuilder().setTargetID(id).build();
+                member.call(MaintenanceGrpc.getMoveLeaderMethod(), move);
             }
         }
     }

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,28 +84,22 @@ final class TrainingWorkload {
     void runRound(RpcClient peer) {
         peer.callMany(KVGrpc.getPutMethod(), this::put, KEYS, IN_FLIGHT);
         client.callMany(KVGrpc.getPutMethod(), this::put, KEYS, KEYS);
-        long revision = client.callMany(KVGrpc.getPutMethod(), this::put, 8, 1)
-                .getHeader()
-                .getRevision();
+        var written = client.callMany(KVGrpc.getPutMethod(), this::put, 8, 1);
+        long revision = written.getHeader().getRevision();
         client.callMany(KVGrpc.getRangeMethod(), number -> range(smallKey(number)), KEYS, IN_FLIGHT);
         updateAndList(client, KEYS);
         updateAndList(tls, KEYS / 4);
-        watch.send(
-                WatchRequest.newBuilder()
-                        .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                        .build(),
-                false);
+        var progress = WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance());
+        watch.send(progress.build(), false);
         try (var late = new RpcClient(client.settings())) {
             var history = watchObjects(late, revision);
             while (Objects.requireNonNull(next(history)).getEventsCount() == 0) {}
         }
         useLease();
-        client.call(
-                KVGrpc.getDeleteRangeMethod(),
-                DeleteRangeRequest.newBuilder().setKey(objectKey(0)).build());
-        client.call(
-                KVGrpc.getCompactMethod(),
-                CompactionRequest.newBuilder().setRevision(revision).build());
+        var deletion = DeleteRangeRequest.newBuilder().setKey(objectKey(0));
+        client.call(KVGrpc.getDeleteRangeMethod(), deletion.build());
+        var compaction = CompactionRequest.newBuilder().setRevision(revision);
+        client.call(KVGrpc.getCompactMethod(), compaction.build());
     }
 
     private void updateAndList(RpcClient via, int count) {
@@ -123,25 +118,18 @@ final class TrainingWorkload {
             while (next(chunks) != null) {}
         }
         list.setRevision(listed.getHeader().getRevision()).setLimit(count / 2);
-        via.callMany(
-                KVGrpc.getRangeMethod(),
-                number -> list.setKey(objectKey(number)).build(),
-                4,
-                2);
+        IntFunction<RangeRequest> page = first -> list.setKey(objectKey(first)).build();
+        via.callMany(KVGrpc.getRangeMethod(), page, 4, 2);
     }
 
     private void useLease() {
-        long id = client.call(
-                        LeaseGrpc.getLeaseGrantMethod(),
-                        LeaseGrantRequest.newBuilder().setTTL(60).build())
-                .getID();
+        var grant = LeaseGrantRequest.newBuilder().setTTL(60).build();
+        long id = client.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
         client.call(KVGrpc.getPutMethod(), put(0).toBuilder().setLease(id).build());
-        client.call(
-                LeaseGrpc.getLeaseKeepAliveMethod(),
-                LeaseKeepAliveRequest.newBuilder().setID(id).build());
-        client.call(
-                LeaseGrpc.getLeaseRevokeMethod(),
-                LeaseRevokeRequest.newBuilder().setID(id).build());
+        var keepAlive = LeaseKeepAliveRequest.newBuilder().setID(id).build();
+        client.call(LeaseGrpc.getLeaseKeepAliveMethod(), keepAlive);
+        var revoke = LeaseRevokeRequest.newBuilder().setID(id).build();
+        client.call(LeaseGrpc.getLeaseRevokeMethod(), revoke);
     }
 
     private PutRequest put(int number) {

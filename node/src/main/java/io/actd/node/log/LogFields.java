@@ -36,10 +36,8 @@ final class LogFields {
             case Duration duration -> json.writeString(GoDuration.format(duration));
             case Throwable failure -> {
                 var message = failure.getMessage();
-                json.writeString(
-                        message == null || message.isEmpty()
-                                ? failure.getClass().getName()
-                                : message);
+                boolean hasMessage = message != null && !message.isEmpty();
+                json.writeString(hasMessage ? message : failure.getClass().getName());
             }
             case Object[] array -> write(json, Arrays.asList(array));
             case Iterable<?> list

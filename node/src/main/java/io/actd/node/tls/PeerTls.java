@@ -168,7 +168,7 @@ public final class PeerTls implements TlsProvider {
     }
 
     /**
-     * Returns tLS for Artery: with the secret if that is required, and otherwise with the peer certificates. The peer
+     * Returns TLS for Artery: with the secret if that is required, and otherwise with the peer certificates. The peer
      * port has verified the names in a client's certificate before Artery sees it.
      */
     public SSLEngineProvider forArtery() {

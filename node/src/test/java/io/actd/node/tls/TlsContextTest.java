@@ -204,8 +204,7 @@ class TlsContextTest {
     void keysOfAllKinds_areRead(String algorithm, int bits, boolean pkcs8) throws Exception {
         ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8, "127.0.0.1");
         var client = new TlsContext(settings("client"));
-        handshake(
-                client.client("127.0.0.1", 1), new TlsContext(settings("kind")).server());
+        handshake(client.client("127.0.0.1", 1), new TlsContext(settings("kind")).server());
     }
 
     private static SSLEngine clientPort(TlsContext context) {
@@ -426,8 +425,7 @@ class TlsContextTest {
     @Test
     void clientPort_rejectsCertificatesThatAreNotAllowed() throws Exception {
         var client = new TlsContext(settings("client"));
-        handshake(
-                client.client("127.0.0.1", 1), clientPort(new TlsContext(allowingOnly(List.of("alice"), List.of()))));
+        handshake(client.client("127.0.0.1", 1), clientPort(new TlsContext(allowingOnly(List.of("alice"), List.of()))));
         var server = clientPort(new TlsContext(allowingOnly(List.of("bob"), List.of())));
         assertThrows(SSLException.class, () -> handshake(client.client("127.0.0.1", 1), server));
     }

@@ -86,13 +86,8 @@ final class SegmentWriter {
     }
 
     void writeMetadata(WalMetadata metadata) throws IOException {
-        writeRecord(
-                RecordFrame.METADATA,
-                Metadata.newBuilder()
-                        .setNodeID(metadata.memberId())
-                        .setClusterID(metadata.clusterId())
-                        .build()
-                        .toByteArray());
+        var message = Metadata.newBuilder().setNodeID(metadata.memberId()).setClusterID(metadata.clusterId());
+        writeRecord(RecordFrame.METADATA, message.build().toByteArray());
     }
 
     void writeEntry(Entry entry) throws IOException {

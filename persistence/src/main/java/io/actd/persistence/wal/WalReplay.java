@@ -138,10 +138,8 @@ final class WalReplay {
         if (!entries.isEmpty()) {
             long known = entry.index() - entries.getFirst().index();
             if (known > entries.size()) {
-                gap = corruption(
-                        record,
-                        "entry " + entry.index() + " follows entry "
-                                + entries.getLast().index());
+                long lastIndex = entries.getLast().index();
+                gap = corruption(record, "entry " + entry.index() + " follows entry " + lastIndex);
                 known = 0;
             }
             entries.subList((int) Math.max(known, 0), entries.size()).clear(); // spec FM-22

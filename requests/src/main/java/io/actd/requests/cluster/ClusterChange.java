@@ -67,10 +67,8 @@ public interface ClusterChange extends Procedure, RootOperation {
                     .addAllPeerURLs(urls)
                     .setIsLearner(request.getIsLearner())
                     .build();
-            return apply(
-                    new MemberChange.Add(added),
-                    call,
-                    MemberAddResponse.newBuilder().setMember(added));
+            var response = MemberAddResponse.newBuilder().setMember(added);
+            return apply(new MemberChange.Add(added), call, response);
         }
     }
 

@@ -73,10 +73,8 @@ public interface LeaseQuery extends Procedure, UserOperation {
             if (!caller.isRoot()) {
                 LeaseTable.of(call.state()).all().forEach(lease -> caller.requireLeaseRead(lease.leaseId()));
             }
-            return call.processor()
-                    .scheduler()
-                    .leaseLists()
-                    .run(call, () -> ResponseCallback.ask(call.member()::leases, Message.class));
+            var lists = call.processor().scheduler().leaseLists();
+            return lists.run(call, () -> ResponseCallback.ask(call.member()::leases, Message.class));
         }
     }
 }

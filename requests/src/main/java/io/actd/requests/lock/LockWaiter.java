@@ -113,11 +113,8 @@ final class LockWaiter {
         txn.addFailureBuilder().getRequestRangeBuilder().setKey(key);
         // Only a permission check in the log's order: a waiter must be allowed to read all keys of the queue.
         var all = WaitQueues.keyRange(name);
-        txn.addFailureBuilder()
-                .getRequestRangeBuilder()
-                .setKey(all.key())
-                .setRangeEnd(all.end())
-                .setCountOnly(true);
+        var count = txn.addFailureBuilder().getRequestRangeBuilder();
+        count.setKey(all.key()).setRangeEnd(all.end()).setCountOnly(true);
         return new Txn(txn.build());
     }
 

@@ -109,10 +109,9 @@ public final class ConnectionShare implements MemoryBudgets.Share {
 
     private boolean fitsReserve(long bytes) {
         long limit = pool.limitBytes();
-        long free = freeForClient(
-                limit / limitPerReserve,
-                all.borrowed(privileged).get(),
-                client.borrowed(privileged).get());
+        long borrowedByAll = all.borrowed(privileged).get();
+        long borrowedByClient = client.borrowed(privileged).get();
+        long free = freeForClient(limit / limitPerReserve, borrowedByAll, borrowedByClient);
         return bytes <= free
                 && mainBytes + borrowedBytes + bytes <= Math.max(SMALL_BYTES, free / BORROWERS)
                 && allMainBytes() / 2 < limit;

@@ -84,10 +84,8 @@ public final class FairSemaphore {
         synchronized (this) {
             var overload = rejectable ? overload(flow, requester.remainingNanos()) : null;
             if (overload != null) return CompletableFuture.failedFuture(overload);
-            waiters.add(
-                    flow,
-                    cost,
-                    new Entry(waiter, permits, rejectable, waiters.itemsOf(flow).size()));
+            int ahead = waiters.itemsOf(flow).size();
+            waiters.add(flow, cost, new Entry(waiter, permits, rejectable, ahead));
             waiting.add(flow.priority());
             if (!sweeping) scheduleSweep();
         }

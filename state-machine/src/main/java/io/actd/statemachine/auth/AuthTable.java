@@ -40,10 +40,8 @@ public final class AuthTable {
                         .withRole(RecordCodec.text(key), RecordCodec.parse(Role.parser(), record, Bucket.AUTH_ROLES)));
         var enabled = backend.get(Bucket.AUTH, ENABLED);
         var revision = backend.get(Bucket.AUTH, REVISION);
-        state = current()
-                .at(
-                        enabled != null && enabled.length == 1 && enabled[0] == 1,
-                        revision == null ? AuthState.EMPTY.revision() : RecordCodec.uint64(revision));
+        boolean isEnabled = enabled != null && enabled.length == 1 && enabled[0] == 1;
+        state = current().at(isEnabled, revision == null ? AuthState.EMPTY.revision() : RecordCodec.uint64(revision));
     }
 
     /** Returns the users and roles as of the last applied change. */

@@ -109,9 +109,8 @@ public final class EtcdMembers {
     private void apply(ConfChange change, EtcdMembers stored) {
         long id = change.getNodeId();
         boolean accepted = stored.table.find(id) != null || stored.table.wasRemoved(id);
-        new ConfChangeEvaluator(table, accepted ? Integer.MAX_VALUE : 1)
-                .evaluateManual(change)
-                .run();
+        int maxLearners = accepted ? Integer.MAX_VALUE : 1;
+        new ConfChangeEvaluator(table, maxLearners).evaluateManual(change).run();
         if (change.getType() == ConfChange.Type.UpdateNode
                 && membership().learners().contains(id)) {
             updatedLearners.add(id);

@@ -13,12 +13,8 @@ public record MemberList(MemberListRequest request) implements Query, UserOperat
 
     @Override
     public Policy policy() {
-        return Policy.read(
-                Priority.ADMIN,
-                AuditKind.ADMIN,
-                Feature.ETCD,
-                Consistency.of(!request.getLinearizable()),
-                ServedBy.VOTERS);
+        var consistency = Consistency.of(!request.getLinearizable());
+        return Policy.read(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, consistency, ServedBy.VOTERS);
     }
 
     @Override

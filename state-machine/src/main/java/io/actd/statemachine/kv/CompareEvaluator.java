@@ -20,11 +20,8 @@ final class CompareEvaluator {
 
     private static boolean holds(TxnReadView view, Compare compare) {
         if (isInIndex(compare)) {
-            return holds(
-                    compare,
-                    KeyValue.newBuilder()
-                            .setModRevision(view.modRevision(compare.getKey()))
-                            .build());
+            var indexed = KeyValue.newBuilder().setModRevision(view.modRevision(compare.getKey()));
+            return holds(compare, indexed.build());
         }
         if (compare.getRangeEnd().isEmpty()) {
             var kv = view.get(compare.getKey());

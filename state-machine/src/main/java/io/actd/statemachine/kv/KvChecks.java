@@ -45,9 +45,8 @@ final class KvChecks {
             hasIgnoreFlags |= needsPrevious(put);
         }
         if (hasIgnoreFlags) checkDeletedEarlier(ops);
-        return hasPuts
-                ? new Writes.Operations(ops, options.getTtlSeconds() > 0 ? options.getLeaseId() : 0)
-                : Writes.NONE;
+        if (!hasPuts) return Writes.NONE;
+        return new Writes.Operations(ops, options.getTtlSeconds() > 0 ? options.getLeaseId() : 0);
     }
 
     static boolean needsPrevious(PutRequest put) {

@@ -71,11 +71,8 @@ public record Put(PutRequest request, PutOptions options) implements Command {
     @Override
     public Effect evaluate(State state, Permissions caller) {
         var put = withFinalKey(state);
-        var writes = KvChecks.check(
-                state,
-                new TxnReadView(state.store()),
-                List.of(RequestOp.newBuilder().setRequestPut(put).build()),
-                options);
+        var ops = List.of(RequestOp.newBuilder().setRequestPut(put).build());
+        var writes = KvChecks.check(state, new TxnReadView(state.store()), ops, options);
         return Effect.writing(writes, () -> {
             var writer = new KvWriter(state, options);
             writer.put(put);
@@ -89,9 +86,8 @@ public record Put(PutRequest request, PutOptions options) implements Command {
     }
 
     private PutRequest withFinalKey(State state) {
-        return options.getSequential()
-                ? SequentialKeys.name(request, state.store().revision() + 1)
-                : request;
+        if (!options.getSequential()) return request;
+        return SequentialKeys.name(request, state.store().revision() + 1);
     }
 
     @Override

@@ -42,9 +42,8 @@ final class TxnOverlaps {
         }
         for (RequestOp op : ops) {
             if (op.hasRequestTxn()) {
-                all.nested(
-                        collect(op.getRequestTxn().getSuccessList()),
-                        collect(op.getRequestTxn().getFailureList()));
+                var txn = op.getRequestTxn();
+                all.nested(collect(txn.getSuccessList()), collect(txn.getFailureList()));
             }
         }
         for (RequestOp op : ops) {

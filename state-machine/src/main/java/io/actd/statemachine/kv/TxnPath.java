@@ -47,11 +47,10 @@ record TxnPath(boolean succeeded, List<RequestOp> ops, List<TxnPath> nested) {
         var response = TxnResponse.newBuilder().setSucceeded(succeeded).setHeader(ResponseHeader.getDefaultInstance());
         var paths = nested.iterator();
         for (var op : ops) {
-            response.addResponses(
-                    op.hasRequestTxn()
-                            ? ResponseOp.newBuilder()
-                                    .setResponseTxn(paths.next().execute(leaf))
-                            : leaf.apply(op));
+            var result = op.hasRequestTxn()
+                    ? ResponseOp.newBuilder().setResponseTxn(paths.next().execute(leaf))
+                    : leaf.apply(op);
+            response.addResponses(result);
         }
         return response;
     }

@@ -267,9 +267,8 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
             if (id == selfId) {
                 addresses.put(id, current.address());
             } else if (!pekko.arteryUrl.isEmpty() && !possible.isEmpty()) {
-                addresses.put(
-                        id,
-                        possible.stream().filter(current::contains).findFirst().orElse(possible.getFirst()));
+                var joined = possible.stream().filter(current::contains).findFirst();
+                addresses.put(id, joined.orElse(possible.getFirst()));
             }
         }
     }
@@ -320,9 +319,8 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
                     .limit(failedJoins > 0 ? Long.MAX_VALUE : 1)
                     .toList();
         }
-        return failedJoins > 0
-                ? List.of(self)
-                : Stream.concat(Stream.of(self), others).toList();
+        if (failedJoins > 0) return List.of(self);
+        return Stream.concat(Stream.of(self), others).toList();
     }
 
     private void ensureTimer(Command message, Duration delay) {

@@ -80,10 +80,8 @@ final class PeerChannel {
         this.memory = context.environment().memory().of(LogMemory.UNSENT);
         this.lostNanos = context.nanoTime();
         this.lostReportedNanos = lostNanos - LOST_REPORT_INTERVAL_NANOS;
-        this.actor = transport.spawn(
-                Behaviors.receiveMessage(this::onMessage),
-                name,
-                MailboxSelector.bounded(maxMessages + RESERVED_COMMANDS));
+        var mailbox = MailboxSelector.bounded(maxMessages + RESERVED_COMMANDS);
+        this.actor = transport.spawn(Behaviors.receiveMessage(this::onMessage), name, mailbox);
     }
 
     /**

@@ -186,9 +186,8 @@ final class BlobFiles implements AutoCloseable {
     }
 
     private RuntimeException failure(IOException e) {
-        return closed
-                ? new BackendClosedException()
-                : new UncheckedIOException("cannot use " + directory + ": " + e.getMessage(), e);
+        if (closed) return new BackendClosedException();
+        return new UncheckedIOException("cannot use " + directory + ": " + e.getMessage(), e);
     }
 
     @Override
@@ -229,10 +228,8 @@ final class BlobFiles implements AutoCloseable {
                 }
             } catch (IOException e) {
                 if (closed) throw failure(e);
-                throw damaged(
-                        pointer,
-                        "the value at byte " + pointer.offset() + " cannot be read: " + e.getMessage(),
-                        NO_BYTES);
+                var reason = "the value at byte " + pointer.offset() + " cannot be read: " + e.getMessage();
+                throw damaged(pointer, reason, NO_BYTES);
             }
             if (Checksum.of(value) == pointer.crc()) return value;
             throw damaged(pointer, "the value at byte " + pointer.offset() + " has a wrong checksum", value);

@@ -167,9 +167,8 @@ public final class IndexCheckpoint {
     public Disk.@Nullable DiskFile openFile() {
         var target = backend.stored().checkpointTarget();
         try {
-            return target == null || segments.isEmpty()
-                    ? null
-                    : environment.disk().openReadOnly(target.directory().resolve(NAME));
+            if (target == null || segments.isEmpty()) return null;
+            return environment.disk().openReadOnly(target.directory().resolve(NAME));
         } catch (IOException e) {
             return null;
         }

@@ -117,9 +117,8 @@ final class LeafEntries {
 
     KeyHistory history(int at) {
         var history = element(histories, at);
-        return history != null
-                ? history
-                : KeyHistory.unpack(ByteBuffer.wrap(packed).position(offsets[at] + 1));
+        if (history != null) return history;
+        return KeyHistory.unpack(ByteBuffer.wrap(packed).position(offsets[at] + 1));
     }
 
     /** Returns the growth of {@link #heapBytes}. */
