@@ -3,9 +3,11 @@ package io.actd.node.log;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.actd.protocol.GoDuration;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -34,6 +36,7 @@ final class LogFields {
             case Number number when Double.isFinite(number.doubleValue()) -> json.writeNumber(number.toString());
             case Boolean bool -> json.writeBoolean(bool);
             case Duration duration -> json.writeString(GoDuration.format(duration));
+            case InetSocketAddress address -> json.writeString(NetUtil.toSocketAddressString(address));
             case Throwable failure -> {
                 var message = failure.getMessage();
                 boolean hasMessage = message != null && !message.isEmpty();

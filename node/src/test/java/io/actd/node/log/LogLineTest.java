@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.node.log.LogSettings.Format;
 import io.actd.persistence.environment.RotatingFile;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,6 +74,14 @@ class LogLineTest {
                 read(file)
                         .endsWith(
                                 ",\"msg\":\"m\",\"took\":\"1.135796ms\",\"urls\":[\"a\",\"b\"],\"n\":5,\"on\":true,\"error\":\"bad\"}\n"));
+    }
+
+    @Test
+    void socketAddress_isHostAndPort() throws IOException {
+        var file = logToFile("info", false);
+        var address = new InetSocketAddress("::1", 2379);
+        log.atWarn().addKeyValue("remote-addr", address).log("m");
+        assertTrue(read(file).endsWith(",\"remote-addr\":\"[::1]:2379\"}\n"));
     }
 
     @Test // OP-83
