@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The flags of a standby.
  *
  * @param endpoints of the source; empty without {@code --standby-of}
+ * @param requiresAuth whether this member refuses clients while authentication is off
  */
 record StandbySettings(
         List<URI> endpoints,
@@ -27,7 +28,8 @@ record StandbySettings(
         @Nullable Path key,
         String user,
         @Nullable Path passwordFile,
-        Duration hashInterval) {
+        Duration hashInterval,
+        boolean requiresAuth) {
     /** The timeout for connecting to the source, and for its short calls. */
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -41,7 +43,8 @@ record StandbySettings(
                 path(flags, "standby-key"),
                 flags.text("standby-user"),
                 path(flags, "standby-password-file"),
-                flags.duration("standby-hash-interval"));
+                flags.duration("standby-hash-interval"),
+                flags.isDeclared("root-password-file") && !flags.isDefault("root-password-file"));
     }
 
     private static @Nullable Path path(Flags flags, String name) {

@@ -39,6 +39,9 @@ final class StandbyTasks {
 
     private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
+    private static final String NO_AUTH = "the source has no authentication, so the standby refuses clients and"
+            + " a takeover: enable authentication on the source, or restart the standby without --root-password-file";
+
     private interface LeaderTask {
         void run(SourceClient source, UpdateProposer proposer) throws IOException;
     }
@@ -237,10 +240,14 @@ final class StandbyTasks {
                 .filter(Failure::repeated)
                 .map(Failure::reason)
                 .findFirst()
-                .orElse("");
+                .orElse(state.getPhase() == Phase.FOLLOWING && lacksRequiredAuth() ? NO_AUTH : "");
         if (problem.equals(state.getProblem()) && member.settings.source().equals(state.getSource())) return;
         if (!problem.isEmpty()) log.warn("the standby has a problem: {}", problem);
         proposer.commit(StandbyState.newBuilder().setProblem(problem).setSource(member.settings.source()));
+    }
+
+    private boolean lacksRequiredAuth() {
+        return member.settings.requiresAuth() && !member.api.state().auth().enabled();
     }
 
     private boolean isCleared(StandbyState state) {

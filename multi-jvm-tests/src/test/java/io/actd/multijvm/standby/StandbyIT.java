@@ -140,6 +140,24 @@ class StandbyIT extends StandbyTestBase {
         succeeds(etcdctl(actd, "--user=root:pw put a 3"));
     }
 
+    @Test
+    @Tag("rotating")
+    void sourceLacksTheRequiredAuthentication_isReportedUntilItIsEnabled() throws IOException {
+        var etcd = startSource(ServerUnderTest.ETCD, 1, "--bcrypt-cost=4");
+        var file = Files.writeString(servers.newDirectory().resolve("password"), "pw");
+        String[] flags = {"--root-password-file=" + file, "--standby-user=root", "--standby-password-file=" + file};
+        var actd = startStandby(1, flags);
+        awaitStatus("the problem", status -> status.getState().getProblem().contains("--root-password-file"));
+        fails("the source has no authentication", actdctl(actd, "doctor"));
+        fails("only while authentication is enabled", etcdctl(actd, "get a"));
+
+        for (var command : List.of("user add root:pw", "user grant-role root root", "auth enable")) {
+            succeeds(etcdctl(etcd, command));
+        }
+        awaitSuccess(etcdctl(actd, "--user=root:pw get a"));
+        awaitSuccess(actdctl(actd, "--user=root:pw standby status"));
+    }
+
     private static void awaitSuccess(String line) {
         Await.pollSlowly(line, () -> Optional.of(run(line)).filter(result -> result.exitCode() == 0));
     }
