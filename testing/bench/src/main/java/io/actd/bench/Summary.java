@@ -20,8 +20,10 @@ final class Summary {
     static final List<Source> SOURCES = List.of(
             new Source("Idle: memory of a member, MiB", RESULTS, "start-idle", "with an AOT cache", "idle RSS MiB"),
             new Source("Idle: CPU of three members, ms/s", RESULTS, "start-idle-cluster", "idle", "CPU ms/s"),
-            ordinary("CPU per request, µs", Comparison.CPU),
-            ordinary("p99, ms", "p99 ms"),
+            ordinary("cold: CPU per request, µs", StartBenchmark.ORDINARY_LOAD, Comparison.CPU),
+            ordinary("cold: p99, ms", StartBenchmark.ORDINARY_LOAD, "p99 ms"),
+            ordinary("warm: CPU per request, µs", StartBenchmark.WARM_ORDINARY_LOAD, Comparison.CPU),
+            ordinary("warm: p99, ms", StartBenchmark.WARM_ORDINARY_LOAD, "p99 ms"),
             new Source(
                     "Kubernetes, first 10 s: CPU per update, µs",
                     RESULTS,
@@ -42,9 +44,8 @@ final class Summary {
 
     private Summary() {}
 
-    private static Source ordinary(String title, String column) {
-        var row = StartBenchmark.ORDINARY_LOAD;
-        return new Source(row + " on three members: " + title, RESULTS, "start-puts", row, column);
+    private static Source ordinary(String title, String row, String column) {
+        return new Source("240 requests/s on three members, " + title, RESULTS, "start-puts", row, column);
     }
 
     private static Source kubernetes(String title, String row, String column) {
