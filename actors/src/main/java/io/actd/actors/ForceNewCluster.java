@@ -62,8 +62,11 @@ record ForceNewCluster(@Nullable SnapshotMetadata snapshot, List<Entry> changes,
         changes.add(new Entry(term, kept + 1, Entry.Type.NORMAL, Payload.EMPTY));
         for (long other : others) append(changes, kept, term, ConfChanges.remove(0, other));
         if (learner) append(changes, kept, term, ConfChanges.promote(0, self));
-        var hardState = new HardState(term, 0, kept + changes.size());
-        return new ForceNewCluster(snapshot, changes, hardState, Math.max(0, recovered.lastIndex() - kept));
+        return new ForceNewCluster(
+                snapshot,
+                changes,
+                new HardState(term, 0, kept + changes.size()),
+                Math.max(0, recovered.lastIndex() - kept));
     }
 
     private static void append(List<Entry> changes, long kept, long term, byte[] change) {

@@ -304,8 +304,10 @@ public final class Member {
         var environment = dependencies.environment();
         var reports = context.messageAdapter(StartDriver.Report.class, FromStartDriver::new);
         var driver = StartDriver.create(settings, config, environment, reports);
-        var supervised = Supervision.stopOnFailure(driver, environment.failpoints());
-        startDriver = context.spawn(supervised, "start-driver", DispatcherSelector.blocking());
+        startDriver = context.spawn(
+                Supervision.stopOnFailure(driver, environment.failpoints()),
+                "start-driver",
+                DispatcherSelector.blocking());
         context.watch(startDriver);
     }
 

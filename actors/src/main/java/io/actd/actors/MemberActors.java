@@ -138,8 +138,10 @@ final class MemberActors {
         var watches = WatchSettings.of(config.watchProgressInterval(), config.maxRequestBytes(), environment.memory());
         EventLoopSetup.of(context.getSystem().classicSystem().settings())
                 .assign(WatchActivity.DISPATCHER, watchActivity::eventLoop);
-        var hub = WatchHub.create(WatchSource.of(facade, metrics), watches, watchActivity);
-        this.watchHub = spawnRestarting(hub, "watch-hub", DispatcherSelector.fromConfig(WatchActivity.DISPATCHER));
+        this.watchHub = spawnRestarting(
+                WatchHub.create(WatchSource.of(facade, metrics), watches, watchActivity),
+                "watch-hub",
+                DispatcherSelector.fromConfig(WatchActivity.DISPATCHER));
         var lessorSettings =
                 LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
         var leases = new Lessor.Dependencies(facade, facade, lessorSettings, environment.clock(), metrics);
@@ -149,16 +151,22 @@ final class MemberActors {
         this.forwarder = spawnRestarting(LeaderForwarder.create(forwarding), "forwarder");
         spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
         this.flusher = spawnCritical(storeFlusher(), "store-flusher", StoreFlusher.DISPATCHER);
-        var room =
-                new SnapshotRoom(() -> DiskSpace.of(environment.disk(), config.dataDir(), config.diskReserveBytes()));
-        var transfers = SnapshotSettings.of(dependencies.storage().snapshotChunkBytes());
         var snapshots = new SnapshotDependencies(
-                identity, peers, files.machine(), files.stores(), room, environment, transfers, metrics.snapshots());
+                identity,
+                peers,
+                files.machine(),
+                files.stores(),
+                new SnapshotRoom(() -> DiskSpace.of(environment.disk(), config.dataDir(), config.diskReserveBytes())),
+                environment,
+                SnapshotSettings.of(dependencies.storage().snapshotChunkBytes()),
+                metrics.snapshots());
         this.receiver = spawnCritical(SnapshotReceiver.create(snapshots), "snapshot-receiver", StoreFlusher.DISPATCHER);
         files.wal().setSnapshotSize(() -> files.machine().view().store().space().sizeInUseBytes());
         var walReader = spawnCritical(WalReader.create(files.wal()), "wal-reader", StoreFlusher.DISPATCHER);
-        var node = RaftNode.create(raftNodeDependencies(snapshots, walReader));
-        this.raftNode = spawnCritical(node, "raft-node", DispatcherSelector.fromConfig("actd.raft-dispatcher"));
+        this.raftNode = spawnCritical(
+                RaftNode.create(raftNodeDependencies(snapshots, walReader)),
+                "raft-node",
+                DispatcherSelector.fromConfig("actd.raft-dispatcher"));
         this.recoverable = Set.of(raftNode, walReader, receiver);
         this.queries = new PeerQueries(identity.memberId(), peers, context.getSystem());
         this.statuses =
@@ -177,8 +185,10 @@ final class MemberActors {
         routes.attach(this);
         var storage = new SpaceMonitor.Storage(environment.disk(), files.wal(), flusher, snapshots.room());
         var spaceMonitor = SpaceMonitor.create(facade, config, storage, this::onMeasured);
-        var supervisedMonitor = Supervision.restartSlowly(spaceMonitor, environment.failpoints());
-        context.spawn(supervisedMonitor, "space-monitor", StoreFlusher.DISPATCHER);
+        context.spawn(
+                Supervision.restartSlowly(spaceMonitor, environment.failpoints()),
+                "space-monitor",
+                StoreFlusher.DISPATCHER);
         this.publisher = spawnRestarting(AttributePublisher.create(facade, config, this::onPublished), "publisher");
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }

@@ -156,9 +156,13 @@ final class MemberFitness {
         if (member.status().term() == handoverTerm && !hasPassed(HANDOVER_PAUSE, handoverNanos)) return;
         handoverTerm = member.status().term();
         handoverNanos = clock.nanoTime();
-        var measured = TextFormat.shortDebugString(member.voters().own().measured());
-        var reason = handover.reason().text();
-        log.atWarn().addKeyValue("measured", measured).log("this member hands over the leadership, because {}", reason);
+        log.atWarn()
+                .addKeyValue(
+                        "measured",
+                        TextFormat.shortDebugString(member.voters().own().measured()))
+                .log(
+                        "this member hands over the leadership, because {}",
+                        handover.reason().text());
         context.spawnAnonymous(LeadershipHandover.create(member, config, handover));
     }
 

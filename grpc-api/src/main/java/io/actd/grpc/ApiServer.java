@@ -79,9 +79,14 @@ public final class ApiServer {
      * @throws IOException if the address cannot be bound
      */
     public ClientPort bind(ListenEndpoint endpoint, TrafficType traffic) throws IOException {
-        var system = processor.system();
-        var router = handler(traffic);
-        return new ClientPort(endpoint, router, classifier, system, config, processor.memory(), processor.limits());
+        return new ClientPort(
+                endpoint,
+                handler(traffic),
+                classifier,
+                processor.system(),
+                config,
+                processor.memory(),
+                processor.limits());
     }
 
     /** Creates the request processor of a member that has opened its store. */

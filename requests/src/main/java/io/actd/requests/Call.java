@@ -408,8 +408,9 @@ public final class Call implements Requester {
 
     @Override
     public long remainingNanos() {
-        if (caller.deadlineNanos() == 0) return Long.MAX_VALUE;
-        return caller.deadlineNanos() - state().clock().clientNanoTime();
+        return caller.deadlineNanos() == 0
+                ? Long.MAX_VALUE
+                : caller.deadlineNanos() - state().clock().clientNanoTime();
     }
 
     /**

@@ -163,8 +163,11 @@ final class CallSteps {
     /** Step 5: rejects a request that is malformed in any state. */
     private void validate() {
         call.processor().failover.requireStore(call);
-        var limits = call.isNested() ? NO_LIMITS : call.processor().settings().limits();
-        call.operation().validate(limits);
+        call.operation()
+                .validate(
+                        call.isNested()
+                                ? NO_LIMITS
+                                : call.processor().settings().limits());
         authorize();
     }
 

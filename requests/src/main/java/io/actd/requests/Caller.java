@@ -154,8 +154,9 @@ public record Caller(
      */
     public MemoryBudgets.Reservation requestMemory(ClientMemory otherwise) {
         var admitted = origin.lifetime == null ? null : origin.lifetime.admitted.getAndSet(null);
-        if (admitted != null) return admitted;
-        return otherwise.of(MemoryBudgets.Budget.REQUESTS).reserve();
+        return admitted != null
+                ? admitted
+                : otherwise.of(MemoryBudgets.Budget.REQUESTS).reserve();
     }
 
     /** Returns whether {@code client-api-version} is absent or valid UTF-8 (spec errors.md §1). */

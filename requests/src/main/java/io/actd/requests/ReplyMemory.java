@@ -51,8 +51,10 @@ public final class ReplyMemory {
             // A sort learns its size only as it reads, so it asks for more each time.
             long wanted = repeated ? Math.min(2 * denied, maxBytes) : denied;
             reservation.tryResize(0);
-            var replies = call.processor().scheduler().replies();
-            return replies.await(call, call.memory(Budget.REPLIES), () -> reservation.tryResize(wanted))
+            return call.processor()
+                    .scheduler()
+                    .replies()
+                    .await(call, call.memory(Budget.REPLIES), () -> reservation.tryResize(wanted))
                     .thenComposeAsync(reserved -> run(work, step), call.executor(work));
         }
     }

@@ -140,8 +140,9 @@ public final class RequestProcessor {
     private static <Q extends Message> Flow<Q, ResponseBody, ?> respondWhen(
             CompletableFuture<?> admitted, RpcMethod<Q> method, Call call) {
         if (admitted.isCompletedExceptionally()) throw RpcException.of(admitted.exceptionNow());
-        if (admitted.isDone()) return responses(method, call);
-        return Flow.completionStageFlow(admitted.thenApply(done -> responses(method, call)));
+        return admitted.isDone()
+                ? responses(method, call)
+                : Flow.completionStageFlow(admitted.thenApply(done -> responses(method, call)));
     }
 
     private static <Q extends Message> Flow<Q, ResponseBody, NotUsed> responses(RpcMethod<Q> method, Call call) {

@@ -87,8 +87,9 @@ public final class RpcException extends RuntimeException {
         boolean keepsCode = is(EtcdError.DEADLINE_EXCEEDED)
                 || is(EtcdError.STORE_CORRUPT)
                 || status.message().startsWith("actd:");
-        if (keepsCode) return this;
-        return new RpcException(
-                new GrpcStatus(GrpcStatus.UNKNOWN, status.message(), status.retryAfterMillis(), "", status.error()));
+        return keepsCode
+                ? this
+                : new RpcException(new GrpcStatus(
+                        GrpcStatus.UNKNOWN, status.message(), status.retryAfterMillis(), "", status.error()));
     }
 }

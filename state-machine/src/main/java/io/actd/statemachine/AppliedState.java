@@ -107,8 +107,10 @@ final class AppliedState implements State {
         this.alarms = new AlarmTable(backend);
         this.consistentIndex = new ConsistentIndex(backend);
 
-        long tokenBytes = environment.memory().of(SimpleTokens.MEMORY).limitBytes();
-        this.auth = new AuthTable(backend, new SimpleTokens(clock, tokenBytes));
+        this.auth = new AuthTable(
+                backend,
+                new SimpleTokens(
+                        clock, environment.memory().of(SimpleTokens.MEMORY).limitBytes()));
         if (backend.get(Bucket.META, CORRUPT) != null) {
             backend.damage().markCorrupt("it was marked as corrupt before this start");
         }

@@ -42,8 +42,9 @@ public record NamedBucket(Bucket bucket, String name, Content content, String lo
 
     /** Returns the buckets of etcd and of these extensions, sorted by name as in a snapshot file. */
     public static List<NamedBucket> all(List<StateExtension> extensions) {
-        var ofExtensions = extensions.stream().map(StateExtension::bucket).filter(Objects::nonNull);
-        return Stream.concat(ETCD.stream(), ofExtensions)
+        return Stream.concat(
+                        ETCD.stream(),
+                        extensions.stream().map(StateExtension::bucket).filter(Objects::nonNull))
                 .sorted(Comparator.comparing(NamedBucket::name))
                 .toList();
     }

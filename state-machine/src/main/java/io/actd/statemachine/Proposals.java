@@ -18,8 +18,9 @@ public record Proposals(StateView view) {
 
     /** Like {@link #unixMillis()}, for a cluster whose members all support this version. */
     public long unixMillis(@Nullable ServerVersion version) {
-        if (version == null || !version.has(Feature.EXTENSIONS)) return 0;
-        return view.current.clock().epochMillis();
+        return version != null && version.has(Feature.EXTENSIONS)
+                ? view.current.clock().epochMillis()
+                : 0;
     }
 
     /** Lets each {@link ApplyStep#prepare step} add its fields to the entry of a client's command. */

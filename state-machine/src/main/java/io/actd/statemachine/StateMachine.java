@@ -180,9 +180,11 @@ public final class StateMachine implements AutoCloseable {
      */
     public LoadedStore install(LoadedStore newer) {
         var before = view.current;
-        long newIndex = newer.state.consistentIndex.index();
-        long oldIndex = before.consistentIndex.index();
-        Invariant.check(newIndex > oldIndex, "installed-store-is-newer", newIndex, oldIndex);
+        Invariant.check(
+                newer.state.consistentIndex.index() > before.consistentIndex.index(),
+                "installed-store-is-newer",
+                newer.state.consistentIndex.index(),
+                before.consistentIndex.index());
         newer.state.store.operations().addAll(before.store.operations());
         otherStores.add(before.backend);
         otherStores.remove(newer.state.backend);
@@ -242,8 +244,11 @@ public final class StateMachine implements AutoCloseable {
             throw state.cluster.unknown("a command with the fields " + fields);
         }
         long requestId = entry.hasHeader() ? entry.getHeader().getID() : entry.getID(); // spec FM-38
-        var type = v2Entry == null ? entry.getCommandCase() : CommandCase.COMMAND_NOT_SET;
-        var result = execute(requestId, entry.getClientHash(), type, () -> state.execute(command, entry));
+        var result = execute(
+                requestId,
+                entry.getClientHash(),
+                v2Entry == null ? entry.getCommandCase() : CommandCase.COMMAND_NOT_SET,
+                () -> state.execute(command, entry));
         for (var table : state.extensionTables) table.onApplied(state, entry);
         return result;
     }
@@ -262,11 +267,15 @@ public final class StateMachine implements AutoCloseable {
         long compacted = state.store.compactedRevision();
         try {
             var result = command.get();
-            var outcome = requestId == 0 ? null : Outcome.success(result.response());
-            var leaseChanges = state.leases.commit(clientHash);
-            boolean compacts = state.store.compactedRevision() != compacted;
             return new ApplyResult(
-                    requestId, outcome, result.deferred(), result.events(), leaseChanges, compacts, type);
+                    requestId,
+                    requestId == 0 ? null : Outcome.success(result.response()),
+                    result.deferred(),
+                    result.events(),
+                    state.leases.commit(clientHash),
+                    state.store.compactedRevision() != compacted,
+                    type);
+
         } catch (RequestException e) {
             return new ApplyResult(
                     requestId, requestId == 0 ? null : e.toFailure(), null, null, List.of(), false, type);

@@ -379,9 +379,14 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     }
 
     private void recordLatency(ApplyResult applied, long applyNanos) {
-        if (applied.command() == CommandCase.COMMAND_NOT_SET) return;
-        boolean succeeded = !(applied.outcome() instanceof Outcome.Failure);
-        dependencies.metrics().applied(Commands.name(applied.command()), succeeded, applyNanos);
+        if (applied.command() != CommandCase.COMMAND_NOT_SET) {
+            dependencies
+                    .metrics()
+                    .applied(
+                            Commands.name(applied.command()),
+                            !(applied.outcome() instanceof Outcome.Failure),
+                            applyNanos);
+        }
     }
 
     private void onInstall(ReceivedSnapshot snapshot) {
@@ -436,8 +441,11 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     }
 
     private void onStoreFlushed(StoreFlushed flushed) {
-        long index = flushed.snapshot().index();
-        Invariant.check(index <= state.appliedIndex(), "flushed-not-beyond-applied", index, state.appliedIndex());
+        Invariant.check(
+                flushed.snapshot().index() <= state.appliedIndex(),
+                "flushed-not-beyond-applied",
+                flushed.snapshot().index(),
+                state.appliedIndex());
         dependencies.flushTimer().stop();
         flush = new Idle();
         recordMemory();

@@ -305,8 +305,12 @@ public final class StoreFlusher extends AbstractTimerBehavior<StoreFlusher.Comma
     private void reportProgress(PhysicalCompaction compaction, long records) {
         if (progress == null) {
             var label = "compacting at revision " + compaction.revision();
-            long total = state.store().space().recordCount();
-            progress = new ProgressReporter(clock, label, ProgressReporter.Unit.REVISIONS, total, log::info);
+            progress = new ProgressReporter(
+                    clock,
+                    label,
+                    ProgressReporter.Unit.REVISIONS,
+                    state.store().space().recordCount(),
+                    log::info);
         }
         progress.add(records);
     }

@@ -61,8 +61,9 @@ final class Bootstrap {
     }
 
     private long hash(Member member, long itsDisk) {
-        if (urlsFromFlags) return itsDisk;
-        return MemberIds.initial(member.getPeerURLsList(), "," + member.getName() + "," + itsDisk);
+        return urlsFromFlags
+                ? itsDisk
+                : MemberIds.initial(member.getPeerURLsList(), "," + member.getName() + "," + itsDisk);
     }
 
     private long incarnationId(Collection<Member> initialMembers, Map<Long, Long> initialDisks) {
@@ -76,11 +77,14 @@ final class Bootstrap {
      */
     List<Member> initialMembers(ClusterDescription cluster) {
         var initialDisks = cluster.incarnation().initialDisks();
-        var known = urlsFromFlags ? members.values() : cluster.members();
-        var candidates = known.stream()
-                .filter(each -> initialDisks.containsKey(each.getID()))
-                .map(each -> each.toBuilder().clearClientURLs().clearIsLearner().build())
-                .toList();
+        var candidates = (urlsFromFlags ? members.values() : cluster.members())
+                .stream()
+                        .filter(member -> initialDisks.containsKey(member.getID()))
+                        .map(member -> member.toBuilder()
+                                .clearClientURLs()
+                                .clearIsLearner()
+                                .build())
+                        .toList();
         return incarnationId(candidates, initialDisks) == cluster.incarnation().id() ? candidates : List.of();
     }
 

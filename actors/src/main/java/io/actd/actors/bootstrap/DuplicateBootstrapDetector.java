@@ -48,8 +48,9 @@ public record DuplicateBootstrapDetector(
         var other = ClusterDescription.of(response);
         if (other.incarnation().id() == incarnation.id()) return Evidence.NONE;
         if (other.id() != clusterId) return expected ? ifRecovered(other) : Evidence.NONE;
-        boolean hasPredecessor = other.members().stream().anyMatch(member -> isPredecessor(member, other));
-        return hasPredecessor ? liveness(response) : ifRecovered(other);
+        return other.members().stream().anyMatch(member -> isPredecessor(member, other))
+                ? liveness(response)
+                : ifRecovered(other);
     }
 
     /**

@@ -35,16 +35,19 @@ public record LocalMember(
         var state = member.state();
         var cluster = ClusterInfoService.cluster(member);
         var voters = state.membership().voters();
-        long leader = member.status().leader();
-        var connected = cluster.members().stream()
-                .map(Member::getID)
-                .filter(member.connections()::isConnected)
-                .collect(Collectors.toSet());
-        boolean awaitsVote = member.isReplica() && state.members().rules().promotes(member.memberId());
-        boolean hasWrites = state.store().revision() > 1
-                || !state.auth().userNames().isEmpty()
-                || !state.auth().roleNames().isEmpty()
-                || state.leases().count() > 0;
-        return new LocalMember(cluster, voters, leader, connected, caughtUp, awaitsVote, hasWrites);
+        return new LocalMember(
+                cluster,
+                voters,
+                member.status().leader(),
+                cluster.members().stream()
+                        .map(Member::getID)
+                        .filter(member.connections()::isConnected)
+                        .collect(Collectors.toSet()),
+                caughtUp,
+                member.isReplica() && state.members().rules().promotes(member.memberId()),
+                state.store().revision() > 1
+                        || !state.auth().userNames().isEmpty()
+                        || !state.auth().roleNames().isEmpty()
+                        || state.leases().count() > 0);
     }
 }

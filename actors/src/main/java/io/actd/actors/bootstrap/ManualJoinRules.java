@@ -66,9 +66,10 @@ final class ManualJoinRules implements JoinRules {
                 || context.isExpectedBy(response)
                 || response.getIncarnation().containsInitialDisks(self.getID())
                 || (flags.existing() && response.hasIncarnation() && context.isConfigured(address));
-        if (own) return null;
-        return "cluster ID mismatch: " + address + " is in cluster " + MemberIds.hex(id) + ", this member in "
-                + MemberIds.hex(clusterId);
+        return own
+                ? null
+                : "cluster ID mismatch: " + address + " is in cluster " + MemberIds.hex(id) + ", this member in "
+                        + MemberIds.hex(clusterId);
     }
 
     /**
@@ -88,8 +89,9 @@ final class ManualJoinRules implements JoinRules {
     public ClusterInfoRequest.Builder request(String address) {
         if (peers.incarnations().size() > 1) claimedMemberId = 0;
         var request = ClusterInfoRequest.newBuilder();
-        if (claimedMemberId == 0) return request.setAbout(self.getID());
-        return request.setAbout(claimedMemberId).setReplacement(disk);
+        return claimedMemberId == 0
+                ? request.setAbout(self.getID())
+                : request.setAbout(claimedMemberId).setReplacement(disk);
     }
 
     @Override

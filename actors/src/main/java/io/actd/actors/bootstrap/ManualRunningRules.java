@@ -25,8 +25,9 @@ record ManualRunningRules(StartContext context, ManualMode mode, long memberId) 
     public Stop.@Nullable Cause onRemoved(LocalMember member, String address, ClusterInfoResponse response) {
         boolean ofRecoveredPeer = response.getClusterId() == member.cluster().id() && context.isConfigured(address);
         if (member.leader() != 0 || !(member.isPeer(response) || ofRecoveredPeer)) return null;
-        boolean replaced = context.flags.replaceLostDisks() && isReplaced(member, response);
-        return replaced ? Stop.Cause.REPLACED : Stop.Cause.REMOVED;
+        return context.flags.replaceLostDisks() && isReplaced(member, response)
+                ? Stop.Cause.REPLACED
+                : Stop.Cause.REMOVED;
     }
 
     /**
@@ -37,8 +38,9 @@ record ManualRunningRules(StartContext context, ManualMode mode, long memberId) 
         var recorded = member.cluster().peerUrlsOf(memberId);
         var self = mode.find(context.flags.name());
         var own = Set.copyOf(recorded.isEmpty() && self != null ? self.getPeerURLsList() : recorded);
-        if (own.isEmpty()) return false;
-        return response.getMembersList().stream().anyMatch(other -> own.equals(Set.copyOf(other.getPeerURLsList())));
+        return !own.isEmpty()
+                && response.getMembersList().stream()
+                        .anyMatch(other -> own.equals(Set.copyOf(other.getPeerURLsList())));
     }
 
     /**

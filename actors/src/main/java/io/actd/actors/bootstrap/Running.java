@@ -81,8 +81,9 @@ final class Running implements StartState {
     /** Returns this member's incarnation, which is {@link Incarnation#UNKNOWN} until it has a WAL. */
     private Incarnation incarnation() {
         var member = member();
-        if (member != null) return member.cluster().incarnation();
-        return ClusterDescription.decode(openingResponse.getIncarnation());
+        return member != null
+                ? member.cluster().incarnation()
+                : ClusterDescription.decode(openingResponse.getIncarnation());
     }
 
     private boolean isPeer(ClusterInfoResponse response) {
@@ -296,8 +297,9 @@ final class Running implements StartState {
                 .map(each -> (each.getName().isEmpty() ? MemberIds.hex(each.getID()) : each.getName()) + "="
                         + String.join(",", each.getPeerURLsList()))
                 .toList();
-        int voters = member.voters().size();
-        if (member.leader() == 0 && !missing.isEmpty() && 2 * missing.size() >= voters) {
+        if (member.leader() == 0
+                && !missing.isEmpty()
+                && 2 * missing.size() >= member.voters().size()) {
             context.emit(new Warn(
                     "cannot reach a quorum, so no leader can be elected; start the other members."
                             + " If they are running, check the network, the peer URLs and their certificates",
@@ -309,9 +311,12 @@ final class Running implements StartState {
             if (isCopy(response)) {
                 context.emit(new Warn(describeCopy(address), Map.of()));
             } else if (isOtherCluster(member, address, response)) {
-                var warning = address + " belongs to another cluster or cluster incarnation; check the addresses in"
-                        + " the flags, or start the members of the wrong one with empty data directories";
-                context.emit(new Warn(warning, Map.of()));
+                context.emit(new Warn(
+                        address
+                                + " belongs to another cluster or cluster incarnation;"
+                                + " check the addresses in the flags,"
+                                + " or start the members of the wrong one with empty data directories",
+                        Map.of()));
             }
         });
     }

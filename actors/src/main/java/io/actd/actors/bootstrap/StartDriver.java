@@ -194,9 +194,10 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
         var response = protocol.response(request).toBuilder();
         if (member == null) return response.build();
         boolean caughtUp = member.serviceStatus().caughtUp();
-        var description = ClusterInfoService.describe(member, caughtUp, request).build();
-        long uptimeNanos = environment.clock().nanoTime() - startNanos;
-        response.mergeFrom(description).setUptimeSeconds(TimeUnit.NANOSECONDS.toSeconds(uptimeNanos));
+        response.mergeFrom(
+                        ClusterInfoService.describe(member, caughtUp, request).build())
+                .setUptimeSeconds(
+                        TimeUnit.NANOSECONDS.toSeconds(environment.clock().nanoTime() - startNanos));
         if (request.getReplacement() != 0) {
             ClusterInfoService.registerDisk(member, request.getAbout(), request.getReplacement());
         }

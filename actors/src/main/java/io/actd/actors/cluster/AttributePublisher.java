@@ -155,11 +155,12 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
     private void publish() {
         publishTicksLeft = TICKS_PER_ELECTION_TIMEOUT;
         int number = ++attempt;
-        var local = config.self();
-        var attributes = Attributes.newBuilder().setName(local.getName()).addAllClientUrls(local.getClientURLsList());
+        var attributes = Attributes.newBuilder()
+                .setName(config.self().getName())
+                .addAllClientUrls(config.self().getClientURLsList());
         var request = InternalRaftRequest.newBuilder()
                 .setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder()
-                        .setMemberID(local.getID())
+                        .setMemberID(config.self().getID())
                         .setMemberAttributes(attributes));
         var self = getContext().getSelf();
         member.propose(member.internalCommand(request), outcome -> self.tell(new Published(number, outcome)));
@@ -178,10 +179,11 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
         // A member that has taken longer than an election timeout is still catching up, and would fail its first calls.
         if (result.attempt() != attempt && ++lateAttempts < MAX_LATE_ATTEMPTS) return;
         published = true;
-        var local = config.self();
         log.atInfo()
-                .addKeyValue("local-member-id", Long.toHexString(local.getID()))
-                .addKeyValue("local-member-attributes", local.getName() + " " + local.getClientURLsList())
+                .addKeyValue("local-member-id", Long.toHexString(config.self().getID()))
+                .addKeyValue(
+                        "local-member-attributes",
+                        config.self().getName() + " " + config.self().getClientURLsList())
                 .log("published local member to cluster through raft");
         advance();
     }

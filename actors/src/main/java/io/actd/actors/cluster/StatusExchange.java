@@ -129,7 +129,8 @@ public final class StatusExchange {
     }
 
     private MemberStatus unknown(long id) {
-        boolean connected = member.connections().isConnected(id);
-        return MemberStatus.newBuilder().setReachable(connected).build();
+        return MemberStatus.newBuilder()
+                .setReachable(member.connections().isConnected(id))
+                .build();
     }
 }

@@ -175,8 +175,9 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
      */
     private @Nullable String replacementReason() {
         if (damage.tableDamage() != null) return damage.tableDamage();
-        if (awaitsRepair && fetcher.hasGivenUp()) return "the next entry needs a damaged record that no peer supplies";
-        return null;
+        return awaitsRepair && fetcher.hasGivenUp()
+                ? "the next entry needs a damaged record that no peer supplies"
+                : null;
     }
 
     /**

@@ -127,17 +127,19 @@ public final class FitnessPolicy {
         judgeSpace(dispensable);
         judgeProgress();
         judgeSpeed();
-        boolean othersMayServe = problems.contains(CUT_OFF) || peers.count(HealthReport::serves) > 0;
-        int leaderlessTimeouts = Math.clamp((long) leaderless, 0, Fitness.MAX_LEADERLESS_TIMEOUTS);
-        long missingBytes = own.space().missingBytes();
-        var fitness = new Fitness(problems, othersMayServe, leaderlessTimeouts, missingBytes);
+        var fitness = new Fitness(
+                problems,
+                problems.contains(CUT_OFF) || peers.count(HealthReport::serves) > 0,
+                Math.clamp((long) leaderless, 0, Fitness.MAX_LEADERLESS_TIMEOUTS),
+                own.space().missingBytes());
         return new Verdict(fitness, handover(dispensable), alarm(dispensable), repair(), sinceNanos);
     }
 
     /** Returns whether the cluster can accept writes without this member. A voter that is slow still counts. */
     private boolean isDispensable() {
-        boolean connecting = duration(Condition.RUNNING, true) < CONNECTED_AFTER;
-        long unknown = connecting ? otherVoters - peers.others().size() : 0;
+        long unknown = duration(Condition.RUNNING, true) < CONNECTED_AFTER
+                ? otherVoters - peers.others().size()
+                : 0;
         long writable = peers.count(
                 peer -> peer.problems().stream().noneMatch(problem -> problem.isFault() && !problem.isSlowness()));
         return !isVoter || writable + unknown >= quorum;
@@ -195,8 +197,11 @@ public final class FitnessPolicy {
         var degraded = previous.fitness().find(problem -> problem == SLOW_CPU || problem == SLOW_STORE);
         long well = peers.count(peer -> peer.isWell()
                 && (degraded != null ? severity(peer) < 1 : severity(peer) < 0.25 && !peers.isBusierThan(peer)));
-        if (!config.avoidsSlowMembers() || well < quorum) return;
-        if (peers.own().measured().getStarting()) return;
+        if (!config.avoidsSlowMembers()
+                || well < quorum
+                || peers.own().measured().getStarting()) {
+            return;
+        }
         double severity = severity(peers.own());
         if (degraded != null) {
             if (duration(Condition.FAST, severity < 0.5) < DEGRADED_AFTER) problems.add(degraded);
@@ -211,9 +216,10 @@ public final class FitnessPolicy {
      * client, and neither need distant peers.
      */
     private double severity(HealthReport report) {
-        double cpuSeverity = report.measured().getCpuMillis() / (4.0 * peers.marginMillis());
-        double timeoutMillis = config.electionTimeout().toMillis();
-        return Math.max(cpuSeverity, report.measured().getStoreMillis() / timeoutMillis);
+        return Math.max(
+                report.measured().getCpuMillis() / (4.0 * peers.marginMillis()),
+                (double) report.measured().getStoreMillis()
+                        / config.electionTimeout().toMillis());
     }
 
     private @Nullable Handover handover(boolean dispensable) {

@@ -82,8 +82,9 @@ public record LeaseListings(ReadApi member) {
                 : expiries.stream().sorted(BY_TIME).map(Expiry::leaseId);
         var response = LeaseLeasesResponse.newBuilder();
         ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
-        var header = member.header(member.state().store().revision());
-        return Outcome.success(response.setHeader(header).build());
+        return Outcome.success(
+                response.setHeader(member.header(member.state().store().revision()))
+                        .build());
     }
 
     private long maxBytes() {

@@ -73,8 +73,10 @@ record LeaseRequestHandler(
             // Any write can grant or revoke an implicit lease.
             var leaseIds = lease == null || lease.isImplicit() ? null : List.of(lease.id);
             var confirmed = keepAlive.asConfirmed();
-            var origin = keepAlive.request().origin();
-            proposer.whenApplied(leaseIds, origin, error -> new Lessor.KeepAliveChecked(live, confirmed, error));
+            proposer.whenApplied(
+                    leaseIds,
+                    keepAlive.request().origin(),
+                    error -> new Lessor.KeepAliveChecked(live, confirmed, error));
             if (live != null) live.renewals.add(confirmed);
         } else if (lease == null) {
             keepAlive.respond(member, 0);

@@ -137,10 +137,12 @@ final class LessorLeadership {
         confirmed = true;
         lastActiveNanos = clock.nanoTime();
         if (leases == null) {
-            var all = member.state().leases().all();
-            long extensionMillis = settings.electionTimeoutMillis();
             leases = LeaseExpiryQueue.forNewLeader(
-                    all, this::remainingMillis, nowMillis(), extensionMillis, settings.checkpointMillis());
+                    member.state().leases().all(),
+                    this::remainingMillis,
+                    nowMillis(),
+                    settings.electionTimeoutMillis(),
+                    settings.checkpointMillis());
             leases.scheduleFirstCheckpoints(nowMillis(), leaseClock.previousTermMillis(), term);
         }
         return true;

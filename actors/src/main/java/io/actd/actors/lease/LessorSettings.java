@@ -22,8 +22,11 @@ public record LessorSettings(
      */
     public static LessorSettings of(Duration electionTimeout, Duration checkpoints, Duration requestTimeout) {
         long election = electionTimeout.toMillis();
-        long checkpointMillis = checkpoints.isZero() ? Long.MAX_VALUE : checkpoints.toMillis();
         return new LessorSettings(
-                TICK, election, checkpointMillis, Math.max(election, 2 * TICK.toMillis()), requestTimeout.toMillis());
+                TICK,
+                election,
+                checkpoints.isZero() ? Long.MAX_VALUE : checkpoints.toMillis(),
+                Math.max(election, 2 * TICK.toMillis()),
+                requestTimeout.toMillis());
     }
 }

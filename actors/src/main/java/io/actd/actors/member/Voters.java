@@ -60,8 +60,10 @@ public record Voters(HealthReport own, List<Voter> others, long marginMillis) {
                         connections.healthOf(id),
                         connections.connectedNanos(id),
                         member.reachability().isReachable(id)));
-        long marginMillis = Math.max(MIN_MARGIN_MILLIS, electionTimeout.toMillis() / 20);
-        return new Voters(connections.healthOf(member.memberId()), others.toList(), marginMillis);
+        return new Voters(
+                connections.healthOf(member.memberId()),
+                others.toList(),
+                Math.max(MIN_MARGIN_MILLIS, electionTimeout.toMillis() / 20));
     }
 
     /** Returns how many of the other voters have such a report. */

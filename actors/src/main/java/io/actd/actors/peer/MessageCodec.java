@@ -148,10 +148,14 @@ public final class MessageCodec {
         return switch (in.getBodyCase()) {
             case REQUEST_VOTE -> {
                 var m = in.getRequestVote();
-                var last = decode(m.getLast());
-                var committed = decode(m.getCommitted());
-                boolean transfer = m.getLeadershipTransfer();
-                yield raft(new Message.RequestVote(from, to, term, last, m.getPreVote(), transfer, committed));
+                yield raft(new Message.RequestVote(
+                        from,
+                        to,
+                        term,
+                        decode(m.getLast()),
+                        m.getPreVote(),
+                        m.getLeadershipTransfer(),
+                        decode(m.getCommitted())));
             }
             case REQUEST_VOTE_RESPONSE -> {
                 var m = in.getRequestVoteResponse();
@@ -186,9 +190,15 @@ public final class MessageCodec {
                 new PeerMessage.RepeatedProposal(decode(in.getRepeatedProposal(), from, to, term));
             case SNAPSHOT_CHUNK -> {
                 var m = in.getSnapshotChunk();
-                var metadata = decode(m.getMetadata());
                 yield new PeerMessage.SnapshotChunk(
-                        from, to, m.getTransferId(), metadata, m.getSeq(), m.getLast(), m.getData(), m.getTotalBytes());
+                        from,
+                        to,
+                        m.getTransferId(),
+                        decode(m.getMetadata()),
+                        m.getSeq(),
+                        m.getLast(),
+                        m.getData(),
+                        m.getTotalBytes());
             }
             case PROBE, BODY_NOT_SET -> throw new IllegalArgumentException("unknown message type");
             default -> new PeerMessage.Protobuf(from, to, in);
@@ -207,10 +217,15 @@ public final class MessageCodec {
             if (entry.getTerm() <= 0 || ++index <= 0) throw new IllegalArgumentException("invalid entry ID");
             entries.add(new Entry(entry.getTerm(), index, type(entry.getConfChange()), payload(entry.getPayload())));
         }
-        var previous = decode(in.getPrevious());
-        long leaderCommit = in.getLeaderCommit();
         return new Message.AppendEntries(
-                from, to, term, previous, List.copyOf(entries), leaderCommit, in.getAnnouncedIndex(), in.getNotice());
+                from,
+                to,
+                term,
+                decode(in.getPrevious()),
+                List.copyOf(entries),
+                in.getLeaderCommit(),
+                in.getAnnouncedIndex(),
+                in.getNotice());
     }
 
     private static Message.ForwardedProposal decode(PeerProto.Proposal in, long from, long to, long term) {

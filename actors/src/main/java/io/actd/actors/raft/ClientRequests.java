@@ -51,8 +51,10 @@ final class ClientRequests {
         this.dependencies = dependencies;
         this.pending = dependencies.pending();
         this.batcher = new RequestBatcher(pending, dependencies.metrics());
-        long electionNanos = dependencies.config().electionTimeout().toNanos();
-        this.timeouts = new TimeoutClassifier(dependencies.connections(), dependencies.memberId(), electionNanos);
+        this.timeouts = new TimeoutClassifier(
+                dependencies.connections(),
+                dependencies.memberId(),
+                dependencies.config().electionTimeout().toNanos());
     }
 
     // ---- submitting

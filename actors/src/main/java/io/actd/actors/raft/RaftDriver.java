@@ -101,12 +101,15 @@ final class RaftDriver {
     /** Creates the Raft core from the WAL and the applied state, and applies the committed but unapplied entries. */
     void start(WalWriter.Recovered replayed) {
         var state = dependencies.state();
-        var snapshot = replayed.snapshot();
         var recovered = new RecoveredState(
-                replayed.hardState(), snapshot, replayed.entries(), state.membership(), state.appliedIndex());
-        var random = dependencies.environment().random();
-        raft = new Raft(dependencies.raft(), recovered, random);
-        compactor.onLogStart(snapshot);
+                replayed.hardState(),
+                replayed.snapshot(),
+                replayed.entries(),
+                state.membership(),
+                state.appliedIndex());
+        raft = new Raft(
+                dependencies.raft(), recovered, dependencies.environment().random());
+        compactor.onLogStart(replayed.snapshot());
         wal.onRecovered(replayed.hardState(), raft.logBytes());
         applier.tell(new Applier.CheckStore());
         dependencies.onMembershipChange().run();

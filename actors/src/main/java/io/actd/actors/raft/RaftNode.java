@@ -117,10 +117,14 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
         ActorRef<WalWriter.Event> log = context.messageAdapter(WalWriter.Event.class, FromWalWriter::new);
         ActorRef<Applier.Report> report = context.messageAdapter(Applier.Report.class, FromApplier::new);
         var failpoints = dependencies.environment().failpoints();
-        var writing = Supervision.stopOnFailure(WalWriter.create(log), failpoints);
-        var walWriter = context.spawn(writing, "wal-writer", DispatcherSelector.fromConfig("actd.wal-dispatcher"));
-        var applying = Supervision.stopOnFailure(Applier.create(dependencies.applier(), report), failpoints);
-        var applier = context.spawn(applying, "applier", Applier.DISPATCHER);
+        var walWriter = context.spawn(
+                Supervision.stopOnFailure(WalWriter.create(log), failpoints),
+                "wal-writer",
+                DispatcherSelector.fromConfig("actd.wal-dispatcher"));
+        var applier = context.spawn(
+                Supervision.stopOnFailure(Applier.create(dependencies.applier(), report), failpoints),
+                "applier",
+                Applier.DISPATCHER);
         context.watch(walWriter);
         context.watch(applier);
         this.driver = new RaftDriver(context, dependencies, walWriter, applier);

@@ -190,10 +190,12 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
             reject(first, "failed to start receiving: " + e.getMessage());
             return;
         }
-        var clock = dependencies.environment().clock();
-        var label = "receiving database snapshot";
         var progress = new ProgressReporter(
-                clock, label, ProgressReporter.Unit.BYTES, first.totalBytes(), line -> log(Level.INFO, metadata, line));
+                dependencies.environment().clock(),
+                "receiving database snapshot",
+                ProgressReporter.Unit.BYTES,
+                first.totalBytes(),
+                line -> log(Level.INFO, metadata, line));
         current = new IncomingSnapshot(first.from(), first.transferId(), metadata, restorer, progress, now());
         nextSeq = 0;
         log(Level.INFO, metadata, "receiving database snapshot");
@@ -228,8 +230,9 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
                 return;
             }
             if (chunk.last()) {
-                long transferNanos = now() - transfer.startNanos;
-                dependencies.metrics().onReceiveSucceeded(chunk.from(), transferNanos, now() - startNanos);
+                dependencies
+                        .metrics()
+                        .onReceiveSucceeded(chunk.from(), now() - transfer.startNanos, now() - startNanos);
                 acknowledge(chunk, nextSeq, true);
                 finish(transfer);
                 return;
@@ -246,8 +249,10 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
         lastChunkNanos = now();
         dependencies.room().awaitedBytes = chunk.totalBytes() + overheadBytes;
         reject(chunk, "the receiver needs " + ByteSizes.text(dependencies.room().missingBytes()) + " more disk space");
-        var interval = dependencies.settings().resendAfter().dividedBy(4);
-        timers.startTimerWithFixedDelay(CheckRoom.class, new CheckRoom(chunk), interval);
+        timers.startTimerWithFixedDelay(
+                CheckRoom.class,
+                new CheckRoom(chunk),
+                dependencies.settings().resendAfter().dividedBy(4));
     }
 
     /**
@@ -309,8 +314,10 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
 
     private @Nullable ReceivedSnapshot load(SnapshotMetadata metadata, Backend backend) {
         try {
-            var failpoints = dependencies.environment().failpoints();
-            var loaded = dependencies.machine().load(new BufferedBackend(backend, failpoints));
+            var loaded = dependencies
+                    .machine()
+                    .load(new BufferedBackend(
+                            backend, dependencies.environment().failpoints()));
             if (loaded.snapshotMetadata().id().equals(metadata.id())) {
                 return new ReceivedSnapshot(dependencies.stores().takePending(), loaded);
             }
@@ -332,8 +339,10 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
         if (opened != null && isApplied(opened.metadata())) opened = null;
         if (complete != null && isApplied(complete.metadata())) closeComplete();
         if (current == null && complete == null) {
-            if (dependencies.room().measure().spareBytes() < 0) deletePendingUpTo(Long.MAX_VALUE);
-            else deletePendingUpTo(dependencies.machine().view().appliedIndex());
+            deletePendingUpTo(
+                    dependencies.room().measure().spareBytes() < 0
+                            ? Long.MAX_VALUE
+                            : dependencies.machine().view().appliedIndex());
         }
         if (now() - lastChunkNanos > dependencies.settings().idleTimeout().toNanos()) {
             // No delayed chunk can arrive by now, and a leader whose clock was set back must eventually be accepted

@@ -105,9 +105,12 @@ public final class SnapshotSender extends AbstractTimerBehavior<SnapshotSender.C
         long windowBytes = source.environment().memory().of(LogMemory.UNSENT).limitBytes() / WINDOWS_IN_BUDGET;
         this.maxWindowChunks = Math.clamp(windowBytes / settings.chunkBytes(), 1, settings.windowChunks());
         this.storeBytes = source.machine().view().maintenance().dbSizeInUseBytes();
-        var clock = source.environment().clock();
         this.progress = new ProgressReporter(
-                clock, "sending database snapshot", ProgressReporter.Unit.BYTES, storeBytes, line -> log(line, ""));
+                source.environment().clock(),
+                "sending database snapshot",
+                ProgressReporter.Unit.BYTES,
+                storeBytes,
+                line -> log(line, ""));
         this.startNanos = now();
         this.lastAckNanos = startNanos;
         this.lastSendNanos = startNanos;

@@ -22,8 +22,9 @@ public final class Supervision {
 
     /** Stops the actor on any exception. Use it for actors that write to disk or hold state that cannot be rebuilt. */
     public static <T> Behavior<T> stopOnFailure(Behavior<T> behavior, Failpoints failpoints) {
-        if (!failpoints.isArmed()) return behavior;
-        return Behaviors.intercept(() -> new FailpointInterceptor<T>(failpoints), behavior);
+        return failpoints.isArmed()
+                ? Behaviors.intercept(() -> new FailpointInterceptor<T>(failpoints), behavior)
+                : behavior;
     }
 
     /**

@@ -41,8 +41,9 @@ record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
          * last event. Some clients resume from the header, so it must not be ahead of the events (spec W-16).
          */
         long headerRevision(long storeRevision) {
-            if (nextRevision > storeRevision || events.isEmpty()) return storeRevision;
-            return events.getLast().getKv().getModRevision();
+            return nextRevision > storeRevision || events.isEmpty()
+                    ? storeRevision
+                    : events.getLast().getKv().getModRevision();
         }
     }
 

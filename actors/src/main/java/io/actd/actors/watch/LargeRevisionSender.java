@@ -51,8 +51,9 @@ final class LargeRevisionSender {
             stream.outgoing().flush();
         }
         // Earlier events of the watch may still be in the queue.
-        boolean idle = transfer == null && stream.outgoing().isFlushed();
-        var waiting = idle ? stream.watchers().unsynced.nextLarge() : null;
+        var waiting = transfer == null && stream.outgoing().isFlushed()
+                ? stream.watchers().unsynced.nextLarge()
+                : null;
         if (waiting != null) {
             stream.outgoing().setPaused(true);
             transfer = new Transfer(
@@ -60,8 +61,11 @@ final class LargeRevisionSender {
         }
         if (transfer == null || transfer.measuring || stream.outgoing().isBusy()) return;
         transfer.measuring = true;
-        var executor = stream.source().blocking();
-        stream.actor().pipeToSelf(CompletableFuture.supplyAsync(transfer.revision::measure, executor), Measured::new);
+        stream.actor()
+                .pipeToSelf(
+                        CompletableFuture.supplyAsync(
+                                transfer.revision::measure, stream.source().blocking()),
+                        Measured::new);
     }
 
     /**
@@ -79,8 +83,9 @@ final class LargeRevisionSender {
         } else if (response != null
                 && response.sizeBytes() > stream.settings().response().maxBytes()) {
             endTransfer();
-            var source = stream.source();
-            var header = source.headers().at(watch.cancelRevision(source.revision()));
+            var header = stream.source()
+                    .headers()
+                    .at(watch.cancelRevision(stream.source().revision()));
             stream.outgoing().add(WatchResponses.canceled(header, watch.spec.id(), EtcdError.WATCH_RESPONSE_TOO_LARGE));
             stream.watchers().cancel(watch);
         } else if (response != null) {

@@ -132,8 +132,12 @@ final class ProgressNotifier {
             skippedUnsynced = false;
             queryHub.accept(Cause.COMPACTION);
         }
-        if (!draining || onDrained == null) return;
-        if (pending.isEmpty() && stream.outgoing().isFlushed()) onDrained.run();
+        if (draining
+                && onDrained != null
+                && pending.isEmpty()
+                && stream.outgoing().isFlushed()) {
+            onDrained.run();
+        }
     }
 
     private void send(Watcher watch, long revision) {

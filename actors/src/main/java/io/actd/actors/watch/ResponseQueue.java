@@ -34,8 +34,9 @@ final class ResponseQueue {
 
     /** Returns how many more responses may be queued. */
     int capacity() {
-        if (bytes >= settings.fairShare(settings.queue().bytes())) return 0;
-        return Math.max(0, settings.queue().responses() - queue.size());
+        return bytes >= settings.fairShare(settings.queue().bytes())
+                ? 0
+                : Math.max(0, settings.queue().responses() - queue.size());
     }
 
     boolean hasCapacity() {

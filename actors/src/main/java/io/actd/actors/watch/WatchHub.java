@@ -234,8 +234,10 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         if (subscribers.isEmpty() || ++recentCompactions > 1) return;
         for (var stream : subscribers.keySet()) sendPublished(stream, ProgressNotifier.Cause.COMPACTION);
         var self = getContext().getSelf();
-        var pause = PROGRESS_PAUSE_PER_WATCH.multipliedBy(watches + subscribers.size());
-        source.clock().schedule(pause, () -> self.tell(new ProgressAllowed()));
+        source.clock()
+                .schedule(
+                        PROGRESS_PAUSE_PER_WATCH.multipliedBy(watches + subscribers.size()),
+                        () -> self.tell(new ProgressAllowed()));
     }
 
     private void onProgressAllowed() {

@@ -36,7 +36,11 @@ public record WatchSource(
     }
 
     public static WatchSource of(ReadApi member, MemberMetrics metrics) {
-        var clock = member.state().current().clock();
-        return new WatchSource(() -> member.state().store(), member::header, member.blockingExecutor(), clock, metrics);
+        return new WatchSource(
+                () -> member.state().store(),
+                member::header,
+                member.blockingExecutor(),
+                member.state().current().clock(),
+                metrics);
     }
 }

@@ -144,10 +144,12 @@ public final class JwtTokenProvider implements TokenProvider.Jwt {
                             && claims.get(PERMISSIONS_DIGEST) instanceof String permissions
                     ? new UserDigest(password, permissions)
                     : null;
-            if (!(claims.get(USER) instanceof String user)) return null;
-            if (!(claims.get(REVISION) instanceof Number revision)) return null;
-            var signed = new JwtClaims(new AuthInfo(user, revision.longValue()), digest);
-            return new VerifiedToken(signed, expiration == null ? Long.MAX_VALUE : expiration.getTime(), time);
+            return claims.get(USER) instanceof String user && claims.get(REVISION) instanceof Number revision
+                    ? new VerifiedToken(
+                            new JwtClaims(new AuthInfo(user, revision.longValue()), digest),
+                            expiration == null ? Long.MAX_VALUE : expiration.getTime(),
+                            time)
+                    : null;
         } catch (JwtException | IllegalArgumentException e) {
             return null;
         }

@@ -115,10 +115,14 @@ public final class HttpEndpoints {
             return false;
         }
         var handler = handlerOf(request, RequestTarget.raw(request));
-        if (handler != null && !handler.authenticates()) return false;
-        if (handler == null && !RequestTarget.of(request).path().startsWith("/v3/")) return false;
-        var session = request.getAttribute(AttributeKeys.sslSession).map(SslSessionInfo::getSession);
-        return session.map(CommonName::of).filter(name -> !name.isEmpty()).isPresent();
+        return (handler != null
+                        ? handler.authenticates()
+                        : RequestTarget.of(request).path().startsWith("/v3/"))
+                && request.getAttribute(AttributeKeys.sslSession)
+                        .map(SslSessionInfo::getSession)
+                        .map(CommonName::of)
+                        .filter(name -> !name.isEmpty())
+                        .isPresent();
     }
 
     private CompletionStage<HttpResponse> respond(HttpRequest request) {

@@ -49,12 +49,18 @@ record MetricsEndpoint(ApiMetrics metrics) {
             collections += collector.getCollectionCount();
             pauseMillis += collector.getCollectionTime();
         }
-        long used = heap.getUsed();
-        long committed = heap.getCommitted();
-        long total = committed + memory.getNonHeapMemoryUsage().getCommitted();
-        var stats = "{\"Alloc\":%d,\"HeapAlloc\":%d,\"HeapSys\":%d,\"Sys\":%d,\"NumGC\":%d,\"PauseTotalNs\":%d}"
-                .formatted(used, used, committed, total, collections, pauseMillis * 1_000_000);
-        return HttpResponses.of(200, JSON_UTF8, "{\"memstats\":" + stats + "}\n");
+        return HttpResponses.of(
+                200,
+                JSON_UTF8,
+                "{\"memstats\":{\"Alloc\":%d,\"HeapAlloc\":%d,\"HeapSys\":%d,\"Sys\":%d,\"NumGC\":%d,\"PauseTotalNs\":%d}}\n"
+                        .formatted(
+                                heap.getUsed(),
+                                heap.getUsed(),
+                                heap.getCommitted(),
+                                heap.getCommitted()
+                                        + memory.getNonHeapMemoryUsage().getCommitted(),
+                                collections,
+                                pauseMillis * 1_000_000));
     }
 
     private static byte[] compressed(byte[] bytes) {

@@ -241,15 +241,20 @@ public final class GrpcHandler {
 
     /** Returns the messages of a body as uncompressed frames. */
     private Source<ByteString, NotUsed> frames(HttpRequest request, String encoding, int maxBytes, long maxMessages) {
-        var budget = memory(request, MemoryBudgets.Budget.REQUESTS);
         return request.entity()
                 .getDataBytes()
                 .mapMaterializedValue(ignored -> NotUsed.getInstance())
-                .mapError(Throwable.class, e -> {
-                    if (e instanceof RpcException || e instanceof TimeoutException) return e;
-                    return new RpcException(GrpcStatus.CONTEXT_CANCELED);
-                })
-                .via(new FrameSplitter(encoding, maxBytes, maxMessages, budget, requestTimeout))
+                .mapError(
+                        Throwable.class,
+                        e -> e instanceof RpcException || e instanceof TimeoutException
+                                ? e
+                                : new RpcException(GrpcStatus.CONTEXT_CANCELED))
+                .via(new FrameSplitter(
+                        encoding,
+                        maxBytes,
+                        maxMessages,
+                        memory(request, MemoryBudgets.Budget.REQUESTS),
+                        requestTimeout))
                 .mapError(TimeoutException.class, e -> {
                     Object client =
                             Objects.requireNonNullElse(Exchanges.origin(request).address(), "");

@@ -56,9 +56,11 @@ final class Marshalling {
     Marshalling(Materializer materializer) {
         this.materializer = materializer;
         var plain = HttpRequest.POST("/").withEntity(GrpcResponses.GRPC, ByteString.emptyByteString());
-        var negotiated =
-                GrpcMarshalling.negotiated(plain, (in, out) -> CompletableFuture.completedFuture(Pair.create(in, out)));
-        var protocol = negotiated.orElseThrow().toCompletableFuture().join();
+        var protocol = GrpcMarshalling.negotiated(
+                        plain, (in, out) -> CompletableFuture.completedFuture(Pair.create(in, out)))
+                .orElseThrow()
+                .toCompletableFuture()
+                .join();
         this.reader = protocol.first();
         this.writer = protocol.second();
     }
@@ -101,16 +103,19 @@ final class Marshalling {
         }
         // Unlike the Java API, the Scala API unmarshals a strict entity at once.
         var entity = (HttpEntity) HttpEntities.create(GrpcResponses.GRPC, frame);
-        var serializer = new RequestSerializer<>(parser);
-        var parsed = org.apache.pekko.grpc.scaladsl.GrpcMarshalling.unmarshal(entity, serializer, materializer, reader);
-        return parsed.value().get().get();
+        return org.apache.pekko.grpc.scaladsl.GrpcMarshalling.unmarshal(
+                        entity, new RequestSerializer<>(parser), materializer, reader)
+                .value()
+                .get()
+                .get();
     }
 
     HttpResponse marshal(ResponseBody body) {
-        var response = body instanceof ResponseBody.Streamed stored
-                ? GrpcResponses.streamed(sink -> stored.writeTo(sink, GrpcFrames.INSTANCE))
-                : GrpcMarshalling.marshal(body.message(), RESPONSES, writer, materializer.system(), ERRORS);
-        return Exchanges.owning(body, response);
+        return Exchanges.owning(
+                body,
+                body instanceof ResponseBody.Streamed stored
+                        ? GrpcResponses.streamed(sink -> stored.writeTo(sink, GrpcFrames.INSTANCE))
+                        : GrpcMarshalling.marshal(body.message(), RESPONSES, writer, materializer.system(), ERRORS));
     }
 
     HttpResponse marshalStream(Source<ResponseBody, NotUsed> responses) {

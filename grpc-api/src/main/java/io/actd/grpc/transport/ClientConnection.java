@@ -318,8 +318,11 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     private void updateReading() {
-        boolean wantsInput = !paused && !pausedForMemory && awaitingTurn < MAX_AWAITING_TURN;
-        channel.config().setAutoRead(wantsInput && channel.bytesBeforeWritable() < MAX_UNSENT_BYTES);
+        channel.config()
+                .setAutoRead(!paused
+                        && !pausedForMemory
+                        && awaitingTurn < MAX_AWAITING_TURN
+                        && channel.bytesBeforeWritable() < MAX_UNSENT_BYTES);
     }
 
     /** Flushes after the tasks that are already queued, so a batch of responses needs one system call. */

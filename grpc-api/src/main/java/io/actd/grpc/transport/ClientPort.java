@@ -148,15 +148,17 @@ public final class ClientPort {
     }
 
     private Channel bind() throws IOException {
-        var reads = new AdaptiveRecvByteBufAllocator(512, 2048, READ_BYTES).maxMessagesPerRead(READS_PER_TURN);
-        var accepts = new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN);
         var bootstrap = new ServerBootstrap()
                 .group(loops)
                 .option(ChannelOption.SO_BACKLOG, settings.backlog)
                 // The default allocator keeps allocating and zeroing memory for the chunks of large responses.
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .childOption(ChannelOption.RECVBUF_ALLOCATOR, reads)
-                .option(ChannelOption.RECVBUF_ALLOCATOR, accepts)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(512, 2048, READ_BYTES).maxMessagesPerRead(READS_PER_TURN))
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN))
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -202,8 +204,11 @@ public final class ClientPort {
             return;
         }
         var connection = new ClientConnection(this, channel);
-        var idleTimer = new IdleStateHandler(0, 0, settings.idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
-        channel.pipeline().addLast(idleTimer, connection, new ProtocolDetector(connection));
+        channel.pipeline()
+                .addLast(
+                        new IdleStateHandler(0, 0, settings.idleTimeout.toMillis(), TimeUnit.MILLISECONDS),
+                        connection,
+                        new ProtocolDetector(connection));
     }
 
     LoopQueues queues(EventExecutor loop) {

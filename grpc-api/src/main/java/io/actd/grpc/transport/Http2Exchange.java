@@ -120,8 +120,10 @@ final class Http2Exchange extends Exchange {
     @Override
     void allow(int bytes) {
         try {
-            int windowBytes = Math.max(STREAM_WINDOW_BYTES, connection.port.settings.initialWindowBytes);
-            handler.decoder().flowController().incrementWindowSize(stream, bytes + windowBytes);
+            handler.decoder()
+                    .flowController()
+                    .incrementWindowSize(
+                            stream, bytes + Math.max(STREAM_WINDOW_BYTES, connection.port.settings.initialWindowBytes));
             connection.flushSoon();
         } catch (Http2Exception e) {
             handler.onError(context, true, e);

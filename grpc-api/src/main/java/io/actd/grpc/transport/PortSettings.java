@@ -50,9 +50,11 @@ final class PortSettings {
                 heapBytes / MAX_HEAP_BYTES_PER_CONNECTION,
                 heapBytes / MIN_HEAP_BYTES_PER_CONNECTION);
         // The WAL, the store and the peers need file descriptors too.
-        var os = ManagementFactory.getOperatingSystemMXBean();
-        long descriptors = os instanceof UnixOperatingSystemMXBean unix ? unix.getMaxFileDescriptorCount() : 0;
-        maxConnections = (int) (descriptors > 0 ? Math.min(forHeap, descriptors / 4 * 3) : forHeap);
+        maxConnections = (int)
+                (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os
+                                && os.getMaxFileDescriptorCount() > 0
+                        ? Math.min(forHeap, os.getMaxFileDescriptorCount() / 4 * 3)
+                        : forHeap);
         backlog = config.getInt("server.backlog");
         maxStreams =
                 (int) Math.min(limits.maxConcurrentStreams(), Math.max(MIN_STREAMS, memoryBytes / BYTES_PER_STREAM));

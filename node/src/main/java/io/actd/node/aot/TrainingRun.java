@@ -111,8 +111,9 @@ public final class TrainingRun {
             var status = status(member);
             if (status.getLeader() != id
                     && status.getLeader() == status.getHeader().getMemberId()) {
-                var move = MoveLeaderRequest.newBuilder().setTargetID(id).build();
-                member.call(MaintenanceGrpc.getMoveLeaderMethod(), move);
+                member.call(
+                        MaintenanceGrpc.getMoveLeaderMethod(),
+                        MoveLeaderRequest.newBuilder().setTargetID(id).build());
             }
         }
     }

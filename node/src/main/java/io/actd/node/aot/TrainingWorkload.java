@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,22 +83,28 @@ final class TrainingWorkload {
     void runRound(RpcClient peer) {
         peer.callMany(KVGrpc.getPutMethod(), this::put, KEYS, IN_FLIGHT);
         client.callMany(KVGrpc.getPutMethod(), this::put, KEYS, KEYS);
-        var written = client.callMany(KVGrpc.getPutMethod(), this::put, 8, 1);
-        long revision = written.getHeader().getRevision();
+        long revision = client.callMany(KVGrpc.getPutMethod(), this::put, 8, 1)
+                .getHeader()
+                .getRevision();
         client.callMany(KVGrpc.getRangeMethod(), number -> range(smallKey(number)), KEYS, IN_FLIGHT);
         updateAndList(client, KEYS);
         updateAndList(tls, KEYS / 4);
-        var progress = WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance());
-        watch.send(progress.build(), false);
+        watch.send(
+                WatchRequest.newBuilder()
+                        .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                        .build(),
+                false);
         try (var late = new RpcClient(client.settings())) {
             var history = watchObjects(late, revision);
             while (Objects.requireNonNull(next(history)).getEventsCount() == 0) {}
         }
         useLease();
-        var deletion = DeleteRangeRequest.newBuilder().setKey(objectKey(0));
-        client.call(KVGrpc.getDeleteRangeMethod(), deletion.build());
-        var compaction = CompactionRequest.newBuilder().setRevision(revision);
-        client.call(KVGrpc.getCompactMethod(), compaction.build());
+        client.call(
+                KVGrpc.getDeleteRangeMethod(),
+                DeleteRangeRequest.newBuilder().setKey(objectKey(0)).build());
+        client.call(
+                KVGrpc.getCompactMethod(),
+                CompactionRequest.newBuilder().setRevision(revision).build());
     }
 
     private void updateAndList(RpcClient via, int count) {
@@ -118,18 +123,25 @@ final class TrainingWorkload {
             while (next(chunks) != null) {}
         }
         list.setRevision(listed.getHeader().getRevision()).setLimit(count / 2);
-        IntFunction<RangeRequest> page = first -> list.setKey(objectKey(first)).build();
-        via.callMany(KVGrpc.getRangeMethod(), page, 4, 2);
+        via.callMany(
+                KVGrpc.getRangeMethod(),
+                number -> list.setKey(objectKey(number)).build(),
+                4,
+                2);
     }
 
     private void useLease() {
-        var grant = LeaseGrantRequest.newBuilder().setTTL(60).build();
-        long id = client.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
+        long id = client.call(
+                        LeaseGrpc.getLeaseGrantMethod(),
+                        LeaseGrantRequest.newBuilder().setTTL(60).build())
+                .getID();
         client.call(KVGrpc.getPutMethod(), put(0).toBuilder().setLease(id).build());
-        var keepAlive = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-        client.call(LeaseGrpc.getLeaseKeepAliveMethod(), keepAlive);
-        var revoke = LeaseRevokeRequest.newBuilder().setID(id).build();
-        client.call(LeaseGrpc.getLeaseRevokeMethod(), revoke);
+        client.call(
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                LeaseKeepAliveRequest.newBuilder().setID(id).build());
+        client.call(
+                LeaseGrpc.getLeaseRevokeMethod(),
+                LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 
     private PutRequest put(int number) {

@@ -47,10 +47,15 @@ record NodeConfigReader(FlagValues flags) {
         var autoJoin = flags.autoJoin();
         var name = flags.text("name");
         var member = member(autoJoin);
-        var urls = urls();
-        var bootstrap = bootstrap(name, member.walDir(), autoJoin);
-        var backend = backend();
-        return new NodeConfig(name, urls, bootstrap, member, backend, new SecurityFlags(flags), observability(), flags);
+        return new NodeConfig(
+                name,
+                urls(),
+                bootstrap(name, member.walDir(), autoJoin),
+                member,
+                backend(),
+                new SecurityFlags(flags),
+                observability(),
+                flags);
     }
 
     private Urls urls() {
@@ -115,10 +120,12 @@ record NodeConfigReader(FlagValues flags) {
 
     private CorruptionCheckSettings corruptionChecks() {
         var gates = flags.gates();
-        boolean initial = gates.getOrDefault(FeatureGate.InitialCorruptCheck, false);
-        boolean checksCompactions = gates.getOrDefault(FeatureGate.CompactHashCheck, true);
-        var compactionInterval = checksCompactions ? flags.duration("compact-hash-check-time") : Duration.ZERO;
-        return new CorruptionCheckSettings(initial, flags.duration("corrupt-check-time"), compactionInterval);
+        return new CorruptionCheckSettings(
+                gates.getOrDefault(FeatureGate.InitialCorruptCheck, false),
+                flags.duration("corrupt-check-time"),
+                gates.getOrDefault(FeatureGate.CompactHashCheck, true)
+                        ? flags.duration("compact-hash-check-time")
+                        : Duration.ZERO);
     }
 
     ApiConfig api(MemberConfig member, AuthConfig auth, ApiExtensions extensions) {

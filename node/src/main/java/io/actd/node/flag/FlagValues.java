@@ -110,8 +110,10 @@ public final class FlagValues implements Flags {
         for (var used : usedNames) {
             if (!used.isDeprecated()) continue;
             var successor = used.gate() == null ? used.flag() : "feature-gates=" + used.gate() + "=true|false";
-            if (successor == null) warnings.add("--" + used.name() + " has no successor and is ignored");
-            else warnings.add("--" + used.name() + " is deprecated, use --" + successor + " instead");
+            warnings.add("--" + used.name()
+                    + (successor == null
+                            ? " has no successor and is ignored"
+                            : " is deprecated, use --" + successor + " instead"));
         }
         return warnings;
     }

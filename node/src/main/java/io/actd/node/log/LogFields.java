@@ -39,8 +39,10 @@ final class LogFields {
             case InetSocketAddress address -> json.writeString(NetUtil.toSocketAddressString(address));
             case Throwable failure -> {
                 var message = failure.getMessage();
-                boolean hasMessage = message != null && !message.isEmpty();
-                json.writeString(hasMessage ? message : failure.getClass().getName());
+                json.writeString(
+                        message == null || message.isEmpty()
+                                ? failure.getClass().getName()
+                                : message);
             }
             case Object[] array -> write(json, Arrays.asList(array));
             case Iterable<?> list

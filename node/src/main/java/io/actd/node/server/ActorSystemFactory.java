@@ -69,12 +69,13 @@ record ActorSystemFactory(
     }
 
     private ActorSystem<?> clusterSystem(List<String> urls, boolean onlyTls) throws IOException {
-        var zone = config.member().reconfiguration().zone();
         var peers = CLUSTER_THREADS
-                .withFallback(PekkoConfig.attributes(zone, ServerVersion.ACTD))
+                .withFallback(
+                        PekkoConfig.attributes(config.member().reconfiguration().zone(), ServerVersion.ACTD))
                 .withFallback(PekkoConfig.of(PortCheck.freeOnLoopback(), urls, onlyTls));
-        if (tls.secret().isRequired()) peers = PekkoConfig.withSecret().withFallback(peers);
-        return create(Behaviors.empty(), peers);
+        return create(
+                Behaviors.empty(),
+                tls.secret().isRequired() ? PekkoConfig.withSecret().withFallback(peers) : peers);
     }
 
     /** Creates the small system in which a process that has none of its own runs the {@link NodeSupervisor}. */

@@ -33,7 +33,9 @@ record MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> e
         if (served && request.getUri().path().startsWith("/livez")) {
             return CompletableFuture.completedFuture(HttpResponse.create().withEntity("ok\n"));
         }
-        if (served) return CompletableFuture.completedFuture(HttpEndpoints.starting(waitReason.get()));
-        return CompletableFuture.completedFuture(HttpResponse.create().withStatus(StatusCodes.NOT_FOUND));
+        return CompletableFuture.completedFuture(
+                served
+                        ? HttpEndpoints.starting(waitReason.get())
+                        : HttpResponse.create().withStatus(StatusCodes.NOT_FOUND));
     }
 }

@@ -157,14 +157,15 @@ final class NodeInstance {
         }
         var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         var storage = StorageSettings.DEFAULT.withEngine(BackendFactory.of(config.backend()));
-        var memberConfig = mode instanceof StartMode.Restart(var wal)
-                ? config.restarted(wal.memberId(), wal.clusterId())
-                : config.withoutIds();
-        var dependencies = new MemberDependencies(
-                environment, storage, host.network(network), metrics.member(), extensions.forMember());
-        var startFlags = InitialCluster.startFlags(config);
-        var startSettings = new StartDriver.Settings(startFlags, mode, new StartHost(config, network, blocking));
-        var member = Member.create(memberConfig, dependencies, startSettings, report -> onReport(report, reports));
+        var member = Member.create(
+                mode instanceof StartMode.Restart(var wal)
+                        ? config.restarted(wal.memberId(), wal.clusterId())
+                        : config.withoutIds(),
+                new MemberDependencies(
+                        environment, storage, host.network(network), metrics.member(), extensions.forMember()),
+                new StartDriver.Settings(
+                        InitialCluster.startFlags(config), mode, new StartHost(config, network, blocking)),
+                report -> onReport(report, reports));
         // A process takes a while to exit, during which its connections would accept calls and lose them.
         exited.thenAccept(last -> clientsAborted.thenRun(() -> reports.accept(last)));
         system.getWhenTerminated().thenRun(() -> exited.complete(new Member.Exited(null)));
@@ -189,9 +190,14 @@ final class NodeInstance {
     /** Prepares the client ports while the member catches up. */
     void onOpened(Member.Opened report, Runnable beforeServing, Consumer<String> reopen) throws IOException {
         var processor = listeners.bindMember(report.api());
-        boolean restart = mode instanceof StartMode.Restart;
-        var member =
-                new OpenedMember(system, report.config(), report.api(), processor, restart, listeners::status, reopen);
+        var member = new OpenedMember(
+                system,
+                report.config(),
+                report.api(),
+                processor,
+                mode instanceof StartMode.Restart,
+                listeners::status,
+                reopen);
         extensions.opened(member);
         opened = new Opened(member, listeners.prepareClients(processor));
         beforeServing.run();

@@ -76,8 +76,10 @@ record StartPlan(NodeConfig config, StartMode mode, Security security) {
     static void checkMayReplaceDisk(NodeConfig config, StartupException rollback) throws StartupException {
         if (config.bootstrap().forceNew() || !hasPeers(config)) throw rollback.withRestoreAdvice();
         if (config.bootstrap().replaceLostDisks()) return;
-        var advice = "its peers have the data: move " + config.dataDir() + " aside and start this member again";
-        throw new StartupException(rollback.getMessage() + "; " + advice, rollback);
+        throw new StartupException(
+                rollback.getMessage() + "; its peers have the data: move " + config.dataDir()
+                        + " aside and start this member again",
+                rollback);
     }
 
     /**

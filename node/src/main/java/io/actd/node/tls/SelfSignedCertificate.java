@@ -93,14 +93,21 @@ public final class SelfSignedCertificate {
                 .map(host -> new GeneralName(
                         InetAddresses.isInetAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new);
-        var notBefore = Date.from(now.toInstant());
-        var notAfter = Date.from(now.plusYears(years).toInstant());
-        var usage = new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyEncipherment | KeyUsage.keyCertSign);
-        KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
-        var builder = new JcaX509v3CertificateBuilder(name, serial, notBefore, notAfter, name, keys.getPublic())
+        var builder = new JcaX509v3CertificateBuilder(
+                        name,
+                        serial,
+                        Date.from(now.toInstant()),
+                        Date.from(now.plusYears(years).toInstant()),
+                        name,
+                        keys.getPublic())
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
-                .addExtension(Extension.keyUsage, true, usage)
-                .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
+                .addExtension(
+                        Extension.keyUsage,
+                        true,
+                        new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyEncipherment | KeyUsage.keyCertSign))
+                .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
+                    KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
+                }))
                 .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
         return builder.build(new JcaContentSignerBuilder("SHA512withECDSA").build(keys.getPrivate()));
     }

@@ -89,12 +89,13 @@ public final class TlsContext {
      */
     public TlsContext(TlsSettings settings) throws TlsException {
         this.settings = settings;
-        var keyFiles = Stream.of(settings.certificate(), settings.outgoing())
-                .flatMap(Optional::stream)
-                .flatMap(files -> Stream.of(files.certificate(), files.key()));
-        var trust = settings.trust();
-        var trustFiles = Stream.of(trust.trustedCa(), trust.crl()).flatMap(Optional::stream);
-        this.watched = Stream.concat(keyFiles, trustFiles).toList();
+        this.watched = Stream.concat(
+                        Stream.of(settings.certificate(), settings.outgoing())
+                                .flatMap(Optional::stream)
+                                .flatMap(files -> Stream.of(files.certificate(), files.key())),
+                        Stream.of(settings.trust().trustedCa(), settings.trust().crl())
+                                .flatMap(Optional::stream))
+                .toList();
         this.loadedStamp = stamp(watched);
         this.loaded = load(keys(settings.certificate()), keys(settings.outgoing()), trustedCa(), revocations());
     }
@@ -281,8 +282,10 @@ public final class TlsContext {
                 .toList();
         var byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
         var all = new ArrayList<CertificateValidity>();
-        var ownFlag = flagPrefix + (settings.selfSigned() ? "auto-tls" : "cert-file");
-        own.stream().min(byExpiry).ifPresent(first -> all.add(validity(ownFlag, first)));
+        own.stream()
+                .min(byExpiry)
+                .ifPresent(first ->
+                        all.add(validity(flagPrefix + (settings.selfSigned() ? "auto-tls" : "cert-file"), first)));
         outgoing.stream().min(byExpiry).ifPresent(first -> all.add(validity(flagPrefix + "client-cert-file", first)));
         (issuers.isEmpty() ? now.trustedCa() : issuers)
                 .stream().max(byExpiry).ifPresent(last -> all.add(validity(flagPrefix + "trusted-ca-file", last)));

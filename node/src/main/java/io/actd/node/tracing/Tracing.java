@@ -52,11 +52,12 @@ public final class Tracing implements AutoCloseable {
         var exporter = OtlpGrpcSpanExporter.builder()
                 .setEndpoint("http://" + flags.text("distributed-tracing-address"))
                 .build();
-        var batches = BatchSpanProcessor.builder(exporter).setScheduleDelay(EXPORT_INTERVAL);
         this.provider = SdkTracerProvider.builder()
                 .setResource(Resource.getDefault().merge(Resource.create(resource.build())))
                 .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(ratio)))
-                .addSpanProcessor(batches.build())
+                .addSpanProcessor(BatchSpanProcessor.builder(exporter)
+                        .setScheduleDelay(EXPORT_INTERVAL)
+                        .build())
                 .build();
         this.tracer = provider.get("io.actd");
     }

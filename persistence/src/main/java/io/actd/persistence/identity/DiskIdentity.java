@@ -179,10 +179,16 @@ public record DiskIdentity(
     private DiskIdentity write(Environment environment, Path walDir) {
         var initialDisks = new TreeMap<String, String>();
         incarnation.initialDisks().forEach((id, diskId) -> initialDisks.put(MemberIds.hex(id), MemberIds.hex(diskId)));
-        var diskHex = MemberIds.hex(disk);
-        var incarnationHex = MemberIds.hex(incarnation.id());
-        var stored = new JsonForm(diskHex, used, incarnationHex, incarnation.sinceMillis(), initialDisks, name, null);
-        TextFiles.replace(environment, file(walDir), stored.withChecksum().toJson() + "\n");
+        var stored = new JsonForm(
+                        MemberIds.hex(disk),
+                        used,
+                        MemberIds.hex(incarnation.id()),
+                        incarnation.sinceMillis(),
+                        initialDisks,
+                        name,
+                        null)
+                .withChecksum();
+        TextFiles.replace(environment, file(walDir), stored.toJson() + "\n");
         return this;
     }
 }

@@ -180,9 +180,11 @@ public final class WriteTxn {
             var key = UnsafeByteOperations.unsafeWrap(indexKey);
             int sub = beginDelete(key, history, leased);
             store.index.delete(indexKey, main, sub);
-            var recordKey = RevisionKeys.tombstone(main, sub);
-            var tombstone = KeyValueDecoder.tombstone(indexKey);
-            add(recordKey, tombstone, Event.EventType.DELETE, KeyValueDecoder.deleted(key, main));
+            add(
+                    RevisionKeys.tombstone(main, sub),
+                    KeyValueDecoder.tombstone(indexKey),
+                    Event.EventType.DELETE,
+                    KeyValueDecoder.deleted(key, main));
         }
     }
 

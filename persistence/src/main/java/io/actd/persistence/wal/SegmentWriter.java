@@ -86,8 +86,13 @@ final class SegmentWriter {
     }
 
     void writeMetadata(WalMetadata metadata) throws IOException {
-        var message = Metadata.newBuilder().setNodeID(metadata.memberId()).setClusterID(metadata.clusterId());
-        writeRecord(RecordFrame.METADATA, message.build().toByteArray());
+        writeRecord(
+                RecordFrame.METADATA,
+                Metadata.newBuilder()
+                        .setNodeID(metadata.memberId())
+                        .setClusterID(metadata.clusterId())
+                        .build()
+                        .toByteArray());
     }
 
     void writeEntry(Entry entry) throws IOException {

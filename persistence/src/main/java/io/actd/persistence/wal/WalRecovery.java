@@ -27,8 +27,9 @@ public record WalRecovery(WalMetadata metadata, HardState hardState, SnapshotMet
 
     /** Returns the term at an index between the snapshot and the last entry, inclusive. */
     public long termAt(long index) {
-        if (index == snapshot.index()) return snapshot.term();
-        return entries.get((int) (index - snapshot.index() - 1)).term();
+        return index == snapshot.index()
+                ? snapshot.term()
+                : entries.get((int) (index - snapshot.index() - 1)).term();
     }
 
     /**

@@ -138,8 +138,10 @@ final class WalReplay {
         if (!entries.isEmpty()) {
             long known = entry.index() - entries.getFirst().index();
             if (known > entries.size()) {
-                long lastIndex = entries.getLast().index();
-                gap = corruption(record, "entry " + entry.index() + " follows entry " + lastIndex);
+                gap = corruption(
+                        record,
+                        "entry " + entry.index() + " follows entry "
+                                + entries.getLast().index());
                 known = 0;
             }
             entries.subList((int) Math.max(known, 0), entries.size()).clear(); // spec FM-22

@@ -67,8 +67,10 @@ public interface ClusterChange extends Procedure, RootOperation {
                     .addAllPeerURLs(urls)
                     .setIsLearner(request.getIsLearner())
                     .build();
-            var response = MemberAddResponse.newBuilder().setMember(added);
-            return apply(new MemberChange.Add(added), call, response);
+            return apply(
+                    new MemberChange.Add(added),
+                    call,
+                    MemberAddResponse.newBuilder().setMember(added));
         }
     }
 

@@ -24,8 +24,12 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
 
     @Override
     public Policy policy() {
-        var consistency = Consistency.of(request.getSerializable());
-        return Policy.read(Priority.BULK, AuditKind.READ, Feature.ETCD, consistency, ServedBy.VOTERS);
+        return Policy.read(
+                Priority.BULK,
+                AuditKind.READ,
+                Feature.ETCD,
+                Consistency.of(request.getSerializable()),
+                ServedBy.VOTERS);
     }
 
     /** Runs the checks of Range, and then rejects custom sort orders and revision filters (spec RS-2). */

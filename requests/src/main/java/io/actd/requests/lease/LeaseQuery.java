@@ -15,7 +15,6 @@ import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 
 /**
  * A question to the lessor, which orders it after earlier writes and bounds its response. The permissions for keys are
@@ -38,9 +37,12 @@ public interface LeaseQuery extends Procedure, UserOperation {
         public CompletionStage<LeaseTimeToLiveResponse> execute(Call call) {
             var scheduler = call.processor().scheduler();
             var query = LeaseTimeToLiveRequest.newBuilder().setID(request.getID());
-            Consumer<ResponseCallback> forward = callback -> call.member().forward(query, callback);
-            var lookups = scheduler.leaseLookups();
-            var ttl = lookups.run(call, () -> ResponseCallback.ask(forward, LeaseTimeToLiveResponse.class));
+            var ttl = scheduler
+                    .leaseLookups()
+                    .run(
+                            call,
+                            () -> ResponseCallback.ask(
+                                    callback -> call.member().forward(query, callback), LeaseTimeToLiveResponse.class));
             return ttl.thenCompose(lease -> !request.getKeys() || lease.getTTL() < 0
                     ? ttl
                     : scheduler.submit(call, Work.CHUNK, () -> withKeys(lease, call)));
@@ -73,8 +75,10 @@ public interface LeaseQuery extends Procedure, UserOperation {
             if (!caller.isRoot()) {
                 LeaseTable.of(call.state()).all().forEach(lease -> caller.requireLeaseRead(lease.leaseId()));
             }
-            var lists = call.processor().scheduler().leaseLists();
-            return lists.run(call, () -> ResponseCallback.ask(call.member()::leases, Message.class));
+            return call.processor()
+                    .scheduler()
+                    .leaseLists()
+                    .run(call, () -> ResponseCallback.ask(call.member()::leases, Message.class));
         }
     }
 }

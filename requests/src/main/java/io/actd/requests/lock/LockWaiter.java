@@ -113,8 +113,11 @@ final class LockWaiter {
         txn.addFailureBuilder().getRequestRangeBuilder().setKey(key);
         // Only a permission check in the log's order: a waiter must be allowed to read all keys of the queue.
         var all = WaitQueues.keyRange(name);
-        var count = txn.addFailureBuilder().getRequestRangeBuilder();
-        count.setKey(all.key()).setRangeEnd(all.end()).setCountOnly(true);
+        txn.addFailureBuilder()
+                .getRequestRangeBuilder()
+                .setKey(all.key())
+                .setRangeEnd(all.end())
+                .setCountOnly(true);
         return new Txn(txn.build());
     }
 
@@ -139,14 +142,21 @@ final class LockWaiter {
                     .deletion
                     .thenComposeAsync(deleted -> waitForPredecessor(entry, true), call.executor(Operation.Work.CHUNK));
         }
-        if (!waited) return CompletableFuture.completedStage(new Acquired(entry, entry.header()));
-        var read = new Range(RangeRequest.newBuilder().setKey(entry.key()).build());
-        return call.executeAs(user, read, RangeResponse.class).thenApply(now -> {
-            // A key that was created at another revision is a new entry, at the tail of the queue.
-            boolean lost = now.getKvsCount() == 0 || now.getKvs(0).getCreateRevision() != entry.createRevision();
-            if (lost) throw WaitQueues.failure(SESSION_EXPIRED);
-            return new Acquired(entry, now.getHeader());
-        });
+        return waited
+                ? call.executeAs(
+                                user,
+                                new Range(RangeRequest.newBuilder()
+                                        .setKey(entry.key())
+                                        .build()),
+                                RangeResponse.class)
+                        .thenApply(now -> {
+                            // A key that was created at another revision is a new entry, at the tail of the queue.
+                            boolean lost = now.getKvsCount() == 0
+                                    || now.getKvs(0).getCreateRevision() != entry.createRevision();
+                            if (lost) throw WaitQueues.failure(SESSION_EXPIRED);
+                            return new Acquired(entry, now.getHeader());
+                        })
+                : CompletableFuture.completedStage(new Acquired(entry, entry.header()));
     }
 
     /** Returns whether the key exists and was created at that revision or earlier. */

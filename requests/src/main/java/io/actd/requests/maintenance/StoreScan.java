@@ -92,8 +92,10 @@ public interface StoreScan extends Procedure, RootOperation {
             var store = call.member().state().maintenance();
             long before = store.dbSizeBytes();
             try {
-                var clock = call.state().clock();
-                call.processor().metrics().timeDefragmentation(() -> store.defragment(true, clock::pause));
+                call.processor()
+                        .metrics()
+                        .timeDefragmentation(
+                                () -> store.defragment(true, call.state().clock()::pause));
             } catch (UncheckedIOException e) {
                 if (e instanceof CorruptStoreException) throw e;
                 log.warn("failed to defragment", e);

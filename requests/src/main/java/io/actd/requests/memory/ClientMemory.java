@@ -80,8 +80,11 @@ public final class ClientMemory {
     }
 
     private ConnectionShare newShare(Budget budget) {
-        var all = member.usage.computeIfAbsent(budget, absent -> new ConnectionShare.Usage());
-        var own = member.clients.computeIfAbsent(List.of(owner.client, budget), absent -> new ConnectionShare.Usage());
-        return new ConnectionShare(this, budget, all, own, owner.privileged);
+        return new ConnectionShare(
+                this,
+                budget,
+                member.usage.computeIfAbsent(budget, absent -> new ConnectionShare.Usage()),
+                member.clients.computeIfAbsent(List.of(owner.client, budget), absent -> new ConnectionShare.Usage()),
+                owner.privileged);
     }
 }

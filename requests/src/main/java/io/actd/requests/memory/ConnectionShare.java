@@ -109,9 +109,10 @@ public final class ConnectionShare implements MemoryBudgets.Share {
 
     private boolean fitsReserve(long bytes) {
         long limit = pool.limitBytes();
-        long borrowedByAll = all.borrowed(privileged).get();
-        long borrowedByClient = client.borrowed(privileged).get();
-        long free = freeForClient(limit / limitPerReserve, borrowedByAll, borrowedByClient);
+        long free = freeForClient(
+                limit / limitPerReserve,
+                all.borrowed(privileged).get(),
+                client.borrowed(privileged).get());
         return bytes <= free
                 && mainBytes + borrowedBytes + bytes <= Math.max(SMALL_BYTES, free / BORROWERS)
                 && allMainBytes() / 2 < limit;

@@ -84,8 +84,10 @@ public final class FairSemaphore {
         synchronized (this) {
             var overload = rejectable ? overload(flow, requester.remainingNanos()) : null;
             if (overload != null) return CompletableFuture.failedFuture(overload);
-            int ahead = waiters.itemsOf(flow).size();
-            waiters.add(flow, cost, new Entry(waiter, permits, rejectable, ahead));
+            waiters.add(
+                    flow,
+                    cost,
+                    new Entry(waiter, permits, rejectable, waiters.itemsOf(flow).size()));
             waiting.add(flow.priority());
             if (!sweeping) scheduleSweep();
         }

@@ -99,8 +99,13 @@ public final class LogAdmission {
             long heldNanos = now - startNanos;
             long entries = member.state().appliedIndex() - startIndex;
             if (share == small && applied) {
-                int voters = member.state().membership().voters().size();
-                window.onApplied(cost, startNanos, now, entries / Math.max(1, voters));
+                window.onApplied(
+                        cost,
+                        startNanos,
+                        now,
+                        entries
+                                / Math.max(
+                                        1, member.state().membership().voters().size()));
             }
             if (share == bulk) bulk.charge(requester::flow, heldNanos);
             // While others write too, they get the applier for as long as this command had it.

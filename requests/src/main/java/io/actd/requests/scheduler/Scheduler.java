@@ -40,8 +40,11 @@ public final class Scheduler {
         leaseLookups = new FairSemaphore(used -> used < MAX_LEASE_LOOKUPS, system.executionContext(), clock);
         leaseLists = new FairSemaphore(used -> used < MAX_LEASE_LISTS, system.executionContext(), clock);
         log = new LogAdmission(member, system.executionContext(), clock);
-        var replyBudget = member.memory().of(MemoryBudgets.Budget.REPLIES);
-        replies = new MemoryQueue(replyBudget, system.settings().config(), system.executionContext(), clock);
+        replies = new MemoryQueue(
+                member.memory().of(MemoryBudgets.Budget.REPLIES),
+                system.settings().config(),
+                system.executionContext(),
+                clock);
         pools.put(Operation.Work.REPORT, new FairPool(1, clients, clock));
         pools.put(Operation.Work.VERIFY, new FairPool(Math.max(1, cpus / 2), clients, clock));
         pools.put(Operation.Work.READ, new FairPool(2 * cpus, records, clock));

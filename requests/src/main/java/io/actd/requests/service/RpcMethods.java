@@ -84,8 +84,10 @@ public final class RpcMethods {
 
         add(LeaseGrpc.getLeaseGrantMethod(), LeaseGrant::new, "/v3/lease/grant");
         add(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevoke::new, "/v3/lease/revoke", "/v3/kv/lease/revoke");
-        var keepAlive = RpcMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAlive::new);
-        add(keepAlive.with(LeaseKeepAlive::serve), "/v3/lease/keepalive");
+        add(
+                RpcMethod.of(LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAlive::new)
+                        .with(LeaseKeepAlive::serve),
+                "/v3/lease/keepalive");
         add(
                 LeaseGrpc.getLeaseTimeToLiveMethod(),
                 LeaseQuery.TimeToLive::new,
@@ -195,8 +197,9 @@ public final class RpcMethods {
     }
 
     private static Operation txn(TxnRequest request, Caller caller) {
-        if (ReadOnlyTxn.accepts(request)) return new ReadOnlyTxn(request);
-        return new Txn(request, caller.putMetadata().parse());
+        return ReadOnlyTxn.accepts(request)
+                ? new ReadOnlyTxn(request)
+                : new Txn(request, caller.putMetadata().parse());
     }
 
     private static Operation status(StatusRequest request, Caller caller) {

@@ -202,8 +202,9 @@ public final class AuthState {
         if (Long.compareUnsigned(caller.authRevision(), revision) < 0) return EtcdError.AUTH_OLD_REVISION; // spec A-24
         var user = user(caller.user());
         if (user == null) return EtcdError.PERMISSION_DENIED;
-        boolean permitted = isRoot(user) || KeyRanges.cover(ranges(user, access), range.key(), range.end());
-        return permitted ? null : EtcdError.PERMISSION_DENIED;
+        return isRoot(user) || KeyRanges.cover(ranges(user, access), range.key(), range.end())
+                ? null
+                : EtcdError.PERMISSION_DENIED;
     }
 
     /**

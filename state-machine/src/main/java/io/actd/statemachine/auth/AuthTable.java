@@ -40,8 +40,10 @@ public final class AuthTable {
                         .withRole(RecordCodec.text(key), RecordCodec.parse(Role.parser(), record, Bucket.AUTH_ROLES)));
         var enabled = backend.get(Bucket.AUTH, ENABLED);
         var revision = backend.get(Bucket.AUTH, REVISION);
-        boolean isEnabled = enabled != null && enabled.length == 1 && enabled[0] == 1;
-        state = current().at(isEnabled, revision == null ? AuthState.EMPTY.revision() : RecordCodec.uint64(revision));
+        state = current()
+                .at(
+                        enabled != null && enabled.length == 1 && enabled[0] == 1,
+                        revision == null ? AuthState.EMPTY.revision() : RecordCodec.uint64(revision));
     }
 
     /** Returns the users and roles as of the last applied change. */

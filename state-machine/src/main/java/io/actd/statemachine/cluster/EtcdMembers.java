@@ -109,8 +109,9 @@ public final class EtcdMembers {
     private void apply(ConfChange change, EtcdMembers stored) {
         long id = change.getNodeId();
         boolean accepted = stored.table.find(id) != null || stored.table.wasRemoved(id);
-        int maxLearners = accepted ? Integer.MAX_VALUE : 1;
-        new ConfChangeEvaluator(table, maxLearners).evaluateManual(change).run();
+        new ConfChangeEvaluator(table, accepted ? Integer.MAX_VALUE : 1)
+                .evaluateManual(change)
+                .run();
         if (change.getType() == ConfChange.Type.UpdateNode
                 && membership().learners().contains(id)) {
             updatedLearners.add(id);

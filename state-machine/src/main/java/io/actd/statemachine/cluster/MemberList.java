@@ -13,8 +13,12 @@ public record MemberList(MemberListRequest request) implements Query, UserOperat
 
     @Override
     public Policy policy() {
-        var consistency = Consistency.of(!request.getLinearizable());
-        return Policy.read(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, consistency, ServedBy.VOTERS);
+        return Policy.read(
+                Priority.ADMIN,
+                AuditKind.ADMIN,
+                Feature.ETCD,
+                Consistency.of(!request.getLinearizable()),
+                ServedBy.VOTERS);
     }
 
     @Override

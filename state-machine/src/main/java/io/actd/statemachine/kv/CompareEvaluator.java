@@ -20,8 +20,11 @@ final class CompareEvaluator {
 
     private static boolean holds(TxnReadView view, Compare compare) {
         if (isInIndex(compare)) {
-            var indexed = KeyValue.newBuilder().setModRevision(view.modRevision(compare.getKey()));
-            return holds(compare, indexed.build());
+            return holds(
+                    compare,
+                    KeyValue.newBuilder()
+                            .setModRevision(view.modRevision(compare.getKey()))
+                            .build());
         }
         if (compare.getRangeEnd().isEmpty()) {
             var kv = view.get(compare.getKey());

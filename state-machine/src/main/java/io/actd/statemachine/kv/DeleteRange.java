@@ -37,8 +37,9 @@ public record DeleteRange(DeleteRangeRequest request) implements Command {
 
     /** Counts up to {@code limit}. A single key does not count, because the size of the request covers it. */
     static int visitedKeys(DeleteRangeRequest delete, State state, int limit) {
-        if (delete.getRangeEnd().isEmpty()) return 0;
-        return state.store().index().indexedKeys(KeyRange.of(delete.getKey(), delete.getRangeEnd()), limit);
+        return delete.getRangeEnd().isEmpty()
+                ? 0
+                : state.store().index().indexedKeys(KeyRange.of(delete.getKey(), delete.getRangeEnd()), limit);
     }
 
     @Override

@@ -45,8 +45,9 @@ final class KvChecks {
             hasIgnoreFlags |= needsPrevious(put);
         }
         if (hasIgnoreFlags) checkDeletedEarlier(ops);
-        if (!hasPuts) return Writes.NONE;
-        return new Writes.Operations(ops, options.getTtlSeconds() > 0 ? options.getLeaseId() : 0);
+        return hasPuts
+                ? new Writes.Operations(ops, options.getTtlSeconds() > 0 ? options.getLeaseId() : 0)
+                : Writes.NONE;
     }
 
     static boolean needsPrevious(PutRequest put) {

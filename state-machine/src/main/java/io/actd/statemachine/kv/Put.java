@@ -71,8 +71,11 @@ public record Put(PutRequest request, PutOptions options) implements Command {
     @Override
     public Effect evaluate(State state, Permissions caller) {
         var put = withFinalKey(state);
-        var ops = List.of(RequestOp.newBuilder().setRequestPut(put).build());
-        var writes = KvChecks.check(state, new TxnReadView(state.store()), ops, options);
+        var writes = KvChecks.check(
+                state,
+                new TxnReadView(state.store()),
+                List.of(RequestOp.newBuilder().setRequestPut(put).build()),
+                options);
         return Effect.writing(writes, () -> {
             var writer = new KvWriter(state, options);
             writer.put(put);
@@ -86,8 +89,9 @@ public record Put(PutRequest request, PutOptions options) implements Command {
     }
 
     private PutRequest withFinalKey(State state) {
-        if (!options.getSequential()) return request;
-        return SequentialKeys.name(request, state.store().revision() + 1);
+        return options.getSequential()
+                ? SequentialKeys.name(request, state.store().revision() + 1)
+                : request;
     }
 
     @Override

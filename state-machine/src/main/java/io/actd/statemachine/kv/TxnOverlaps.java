@@ -42,8 +42,9 @@ final class TxnOverlaps {
         }
         for (RequestOp op : ops) {
             if (op.hasRequestTxn()) {
-                var txn = op.getRequestTxn();
-                all.nested(collect(txn.getSuccessList()), collect(txn.getFailureList()));
+                all.nested(
+                        collect(op.getRequestTxn().getSuccessList()),
+                        collect(op.getRequestTxn().getFailureList()));
             }
         }
         for (RequestOp op : ops) {

@@ -47,10 +47,11 @@ record TxnPath(boolean succeeded, List<RequestOp> ops, List<TxnPath> nested) {
         var response = TxnResponse.newBuilder().setSucceeded(succeeded).setHeader(ResponseHeader.getDefaultInstance());
         var paths = nested.iterator();
         for (var op : ops) {
-            var result = op.hasRequestTxn()
-                    ? ResponseOp.newBuilder().setResponseTxn(paths.next().execute(leaf))
-                    : leaf.apply(op);
-            response.addResponses(result);
+            response.addResponses(
+                    op.hasRequestTxn()
+                            ? ResponseOp.newBuilder()
+                                    .setResponseTxn(paths.next().execute(leaf))
+                            : leaf.apply(op));
         }
         return response;
     }

@@ -70,10 +70,15 @@ public final class LeaseTable {
         this.localMinTtlSeconds = localMinTtlSeconds;
         backend.forEach(Bucket.LEASE, (key, value) -> {
             var record = RecordCodec.parse(Lease.parser(), value, Bucket.LEASE);
-            long id = record.getID();
-            long owner = record.getTenantId();
-            leases.put(id, new LeaseInfo(id, record.getTTL(), record.getRemainingTTL(), record.getGrantId(), owner));
-            charge(owner, 1);
+            leases.put(
+                    record.getID(),
+                    new LeaseInfo(
+                            record.getID(),
+                            record.getTTL(),
+                            record.getRemainingTTL(),
+                            record.getGrantId(),
+                            record.getTenantId()));
+            charge(record.getTenantId(), 1);
         });
     }
 
@@ -133,8 +138,9 @@ public final class LeaseTable {
     /** Returns the smallest attached key that is not less than {@code from}, or null if there is none. */
     public @Nullable ByteString ceilingKey(long leaseId, ByteString from) {
         var found = keysByLease.ceilingKey(attachment(leaseId, from));
-        if (found == null || Longs.fromByteArray(found) != leaseId) return null;
-        return ByteString.copyFrom(found, Long.BYTES, found.length - Long.BYTES);
+        return found == null || Longs.fromByteArray(found) != leaseId
+                ? null
+                : ByteString.copyFrom(found, Long.BYTES, found.length - Long.BYTES);
     }
 
     /** Estimates whether the lease has so many keys that revoking it takes long. It is quick for any number of keys. */

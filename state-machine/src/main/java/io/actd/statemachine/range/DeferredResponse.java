@@ -187,8 +187,10 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
         var scan = new RangeScan(txn, read, bytes -> {});
         var kvs = scan.readAll();
         if (response instanceof RangeResponse range) {
-            var builder = RangeResponse.newBuilder().setHeader(range.getHeader());
-            return scan.summarize(builder.addAllKvs(kvs)).build();
+            return scan.summarize(RangeResponse.newBuilder()
+                            .setHeader(range.getHeader())
+                            .addAllKvs(kvs))
+                    .build();
         }
         if (kvs.isEmpty()) return response;
         return response instanceof PutResponse put

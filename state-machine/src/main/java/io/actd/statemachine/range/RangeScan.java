@@ -184,10 +184,12 @@ public final class RangeScan {
         boolean byValue = isByValue(request);
         var kept = new ArrayList<IndexedKey>();
         while (!pages.isFinished()) {
-            var page = pages.nextKeys(Long.MAX_VALUE, ResponseReader.CHUNK_BYTES, key -> {
-                if (!matches(key)) return 0;
-                return byValue ? key.recordBytes() : key.keyValue().getSerializedSize();
-            });
+            var page = pages.nextKeys(
+                    Long.MAX_VALUE,
+                    ResponseReader.CHUNK_BYTES,
+                    key -> !matches(key)
+                            ? 0
+                            : byValue ? key.recordBytes() : key.keyValue().getSerializedSize());
             if (byValue) page = withValues(page);
             kept.addAll(page);
             long addedBytes = heapBytes(page);

@@ -77,8 +77,9 @@ public final class BoltSnapshot implements OpenReaders.Reader {
 
     /** Starts a snapshot of the records that are flushed so far. It includes actd's own buckets, which etcd ignores. */
     public static BoltSnapshot of(StateView state) {
-        var flushed = state.read(current -> current.store().space().flushedView());
-        return of(flushed, NamedBucket.all(state.options().extensions()));
+        return of(
+                state.read(current -> current.store().space().flushedView()),
+                NamedBucket.all(state.options().extensions()));
     }
 
     /** Starts a snapshot of these buckets, and takes ownership of the view. */

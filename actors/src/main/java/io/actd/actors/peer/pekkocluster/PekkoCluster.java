@@ -101,10 +101,11 @@ public final class PekkoCluster implements AutoCloseable {
                     .onSignal(PostStop.class, signal -> terminate(system, monitor))
                     .build();
         });
-        return Behaviors.setup(context -> {
-            var restart = Supervision.strategy(context.getSystem(), "slow-restart");
-            return Behaviors.supervise(owner).onFailure(Exception.class, restart.withLoggingEnabled(false));
-        });
+        return Behaviors.setup(context -> Behaviors.supervise(owner)
+                .onFailure(
+                        Exception.class,
+                        Supervision.strategy(context.getSystem(), "slow-restart")
+                                .withLoggingEnabled(false)));
     }
 
     private ActorSystem<?> createSystem() {

@@ -267,8 +267,9 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
             if (id == selfId) {
                 addresses.put(id, current.address());
             } else if (!pekko.arteryUrl.isEmpty() && !possible.isEmpty()) {
-                var joined = possible.stream().filter(current::contains).findFirst();
-                addresses.put(id, joined.orElse(possible.getFirst()));
+                addresses.put(
+                        id,
+                        possible.stream().filter(current::contains).findFirst().orElse(possible.getFirst()));
             }
         }
     }
@@ -319,8 +320,9 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
                     .limit(failedJoins > 0 ? Long.MAX_VALUE : 1)
                     .toList();
         }
-        if (failedJoins > 0) return List.of(self);
-        return Stream.concat(Stream.of(self), others).toList();
+        return failedJoins > 0
+                ? List.of(self)
+                : Stream.concat(Stream.of(self), others).toList();
     }
 
     private void ensureTimer(Command message, Duration delay) {

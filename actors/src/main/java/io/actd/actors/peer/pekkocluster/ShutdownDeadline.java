@@ -28,12 +28,17 @@ public final class ShutdownDeadline extends AbstractExtensionId<ShutdownDeadline
     @Override
     public ShutdownDeadline createExtension(ExtendedActorSystem system) {
         var connections = Tcp.get(system).manager();
-        var shutdown = CoordinatedShutdown.get(system);
-        shutdown.addTask(CoordinatedShutdown.PhaseActorSystemTerminate(), "close-connections", () -> {
-            var stop = PoisonPill.getInstance();
-            system.scheduler().scheduleOnce(TIMEOUT, connections, stop, system.dispatcher(), ActorRef.noSender());
-            return CompletableFuture.completedFuture(Done.getInstance());
-        });
+        CoordinatedShutdown.get(system)
+                .addTask(CoordinatedShutdown.PhaseActorSystemTerminate(), "close-connections", () -> {
+                    system.scheduler()
+                            .scheduleOnce(
+                                    TIMEOUT,
+                                    connections,
+                                    PoisonPill.getInstance(),
+                                    system.dispatcher(),
+                                    ActorRef.noSender());
+                    return CompletableFuture.completedFuture(Done.getInstance());
+                });
         return this;
     }
 }

@@ -80,8 +80,10 @@ final class PeerChannel {
         this.memory = context.environment().memory().of(LogMemory.UNSENT);
         this.lostNanos = context.nanoTime();
         this.lostReportedNanos = lostNanos - LOST_REPORT_INTERVAL_NANOS;
-        var mailbox = MailboxSelector.bounded(maxMessages + RESERVED_COMMANDS);
-        this.actor = transport.spawn(Behaviors.receiveMessage(this::onMessage), name, mailbox);
+        this.actor = transport.spawn(
+                Behaviors.receiveMessage(this::onMessage),
+                name,
+                MailboxSelector.bounded(maxMessages + RESERVED_COMMANDS));
     }
 
     /**

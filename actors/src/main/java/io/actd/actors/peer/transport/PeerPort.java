@@ -147,10 +147,13 @@ final class PeerPort {
             if (!pending.add(channel)) {
                 log.warn("pending", "too many connections on peer endpoint; closed the oldest incomplete one");
             }
-            Runnable abort = () -> {
-                if (pending.remove(channel)) channel.close();
-            };
-            var timeout = channel.eventLoop().schedule(abort, PeerIo.HANDSHAKE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            var timeout = channel.eventLoop()
+                    .schedule(
+                            () -> {
+                                if (pending.remove(channel)) channel.close();
+                            },
+                            PeerIo.HANDSHAKE_TIMEOUT.toNanos(),
+                            TimeUnit.NANOSECONDS);
             var remote = channel.remoteAddress();
             channel.closeFuture().addListener(closed -> {
                 timeout.cancel(false);
@@ -295,8 +298,9 @@ final class PeerPort {
             if (received) throw new DecoderException("unexpected frame");
             received = true;
             if (!authenticated) {
-                var rejection = HandshakeResponse.newBuilder().setError(Reason.WRONG_SECRET.text);
-                context.writeAndFlush(rejection.build());
+                context.writeAndFlush(HandshakeResponse.newBuilder()
+                        .setError(Reason.WRONG_SECRET.text)
+                        .build());
                 throw new HandshakeRejectedException(Reason.WRONG_SECRET);
             }
             onRequest.accept(context.channel(), HandshakeRequest.parseFrom(frame.nioBuffer()));

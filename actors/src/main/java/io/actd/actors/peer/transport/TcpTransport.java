@@ -179,9 +179,10 @@ final class TcpTransport implements PeerTransport {
 
     private CompletableFuture<Done> stop(long id) {
         var actors = peers.remove(id);
-        var stream = stop(actors.stream().actor, PeerChannel.Stop::new);
-        var pipeline = stop(actors.pipeline().actor, PeerChannel.Stop::new);
-        return CompletableFuture.allOf(stream, pipeline).thenCompose(written -> stop(actors.actor(), Peer.Stop::new));
+        return CompletableFuture.allOf(
+                        stop(actors.stream().actor, PeerChannel.Stop::new),
+                        stop(actors.pipeline().actor, PeerChannel.Stop::new))
+                .thenCompose(written -> stop(actors.actor(), Peer.Stop::new));
     }
 
     private <T> CompletableFuture<Done> stop(ActorRef<T> actor, Function<ActorRef<Done>, T> request) {
@@ -219,8 +220,12 @@ final class TcpTransport implements PeerTransport {
     }
 
     CompletableFuture<PeerConnection> dial(long memberId, PeerUrl url, ChannelType type) {
-        var open = OpenChannel.newBuilder().setSender(hello).setTo(memberId).setType(type);
-        var request = HandshakeRequest.newBuilder().setOpenChannel(open).build();
+        var request = HandshakeRequest.newBuilder()
+                .setOpenChannel(OpenChannel.newBuilder()
+                        .setSender(hello)
+                        .setTo(memberId)
+                        .setType(type))
+                .build();
         return dialer.dial(url, request, PeerIo.HANDSHAKE_TIMEOUT, () -> {}, (channel, response) -> {
             var responder = response.getResponder();
             if (responder.getMemberId() != memberId || responder.getIncarnationId() != hello.getIncarnationId()) {

@@ -186,8 +186,9 @@ final class BlobFiles implements AutoCloseable {
     }
 
     private RuntimeException failure(IOException e) {
-        if (closed) return new BackendClosedException();
-        return new UncheckedIOException("cannot use " + directory + ": " + e.getMessage(), e);
+        return closed
+                ? new BackendClosedException()
+                : new UncheckedIOException("cannot use " + directory + ": " + e.getMessage(), e);
     }
 
     @Override
@@ -228,8 +229,10 @@ final class BlobFiles implements AutoCloseable {
                 }
             } catch (IOException e) {
                 if (closed) throw failure(e);
-                var reason = "the value at byte " + pointer.offset() + " cannot be read: " + e.getMessage();
-                throw damaged(pointer, reason, NO_BYTES);
+                throw damaged(
+                        pointer,
+                        "the value at byte " + pointer.offset() + " cannot be read: " + e.getMessage(),
+                        NO_BYTES);
             }
             if (Checksum.of(value) == pointer.crc()) return value;
             throw damaged(pointer, "the value at byte " + pointer.offset() + " has a wrong checksum", value);

@@ -271,8 +271,9 @@ public final class SplitBackend implements Backend {
         var newest = watermark.newest;
         boolean stored = watermark.stored;
         for (var record : batch.mutations()) {
-            var part = record.bucket() == Bucket.KEY ? revisionsPart : mainPart;
-            part.mutations().add(record);
+            (record.bucket() == Bucket.KEY ? revisionsPart : mainPart)
+                    .mutations()
+                    .add(record);
             if (record.bucket() != Bucket.KEY || Arrays.compareUnsigned(record.key(), newest) < 0) continue;
             newest = record.key();
             stored = record.value() != null;

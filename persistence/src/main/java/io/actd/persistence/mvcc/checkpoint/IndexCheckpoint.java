@@ -167,8 +167,9 @@ public final class IndexCheckpoint {
     public Disk.@Nullable DiskFile openFile() {
         var target = backend.stored().checkpointTarget();
         try {
-            if (target == null || segments.isEmpty()) return null;
-            return environment.disk().openReadOnly(target.directory().resolve(NAME));
+            return target == null || segments.isEmpty()
+                    ? null
+                    : environment.disk().openReadOnly(target.directory().resolve(NAME));
         } catch (IOException e) {
             return null;
         }

@@ -186,8 +186,10 @@ public final class StoreLoader {
         });
         // The placeholder and the tombstones at the compacted revision are stored, but not indexed.
         if (placeholderRevision >= 0) count(placeholderRevision, RevisionKeys.PUT_LENGTH);
-        var from = RevisionKeys.start(Math.max(0, finishedRevision));
-        try (var records = backend.scan(Bucket.KEY, from, RevisionKeys.start(finishedRevision + 1))) {
+        try (var records = backend.scan(
+                Bucket.KEY,
+                RevisionKeys.start(Math.max(0, finishedRevision)),
+                RevisionKeys.start(finishedRevision + 1))) {
             while (records.next()) {
                 if (RevisionKeys.isTombstone(records.key())) {
                     count(finishedRevision, records.key().length + (records.digest() >>> Integer.SIZE));

@@ -279,13 +279,18 @@ public abstract sealed class KeyHistory {
         if (change.recordBytes() == 0) return existing == null ? null : existing.deleted(main, change.sub());
         // The create revision and the version cannot be derived, because earlier changes may be compacted.
         long created = change.createRevision();
-        long version = change.version();
-        long lease = change.lease();
         if (existing == null) {
-            return new Single(main, change.sub(), change.recordBytes(), change.liveBytes(), created, version, lease);
+            return new Single(
+                    main,
+                    change.sub(),
+                    change.recordBytes(),
+                    change.liveBytes(),
+                    created,
+                    change.version(),
+                    change.lease());
         }
         long word = putWord(change.sub(), change.recordBytes());
-        return existing.append(main, word, change.liveBytes(), created, version, lease);
+        return existing.append(main, word, change.liveBytes(), created, change.version(), change.lease());
     }
 
     public final KeyHistory deleted(long main, int sub) {

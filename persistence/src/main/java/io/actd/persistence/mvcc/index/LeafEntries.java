@@ -117,8 +117,9 @@ final class LeafEntries {
 
     KeyHistory history(int at) {
         var history = element(histories, at);
-        if (history != null) return history;
-        return KeyHistory.unpack(ByteBuffer.wrap(packed).position(offsets[at] + 1));
+        return history != null
+                ? history
+                : KeyHistory.unpack(ByteBuffer.wrap(packed).position(offsets[at] + 1));
     }
 
     /** Returns the growth of {@link #heapBytes}. */
