@@ -9,11 +9,11 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,20 +21,18 @@ import org.jspecify.annotations.Nullable;
  * The records written between two flushes: the latest value of each key, or its deletion. One writer, any number of
  * readers.
  *
- * <p>Records that arrive in ascending order, as revisions do, are appended to an array. From the first out-of-order
- * record on, the records of that bucket go to a sorted map, which shadows the array. {@link LazyRecords} are kept
- * beside both.
+ * <p>Each bucket has a sorted map. {@link LazyRecords} are kept beside that of bucket {@code key}.
  */
 final class WriteBuffer {
     /** The sentinel for a deleted record, compared by identity. */
     static final byte[] DELETED = new byte[0];
 
     private static final int RECORD_OVERHEAD_BYTES = 8;
-    private static final int RECORD_HEAP_BYTES = 80;
+    private static final int RECORD_HEAP_BYTES = 112;
     /** The heap for one batch of {@link #forEachRevisionBatch}. */
     private static final int BATCH_HEAP_BYTES = 2 << 20;
 
-    private final Map<Bucket, BucketBuffer> buckets = new EnumMap<>(Bucket.class);
+    private final Map<Bucket, NavigableMap<byte[], byte[]>> buckets = new EnumMap<>(Bucket.class);
     private final AtomicLong recordCount = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     /** In ascending order. Neither {@link #recordCount} nor {@link #bytes} includes them. */
@@ -42,41 +40,25 @@ final class WriteBuffer {
 
     private final AtomicLong lazyBytes = new AtomicLong();
     private final AtomicLong lazyHeapBytes = new AtomicLong();
+    /** Whether a record of bucket {@code key} was deleted, or was not greater than all others. */
+    private volatile boolean hasUnorderedRevisions;
 
-    private static final class BucketBuffer {
-        private final AppendOnlyRecords appended = new AppendOnlyRecords();
-        private final ConcurrentSkipListMap<byte[], byte[]> outOfOrder =
-                new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
-
-        /** Returns the replaced value if it was in the map. */
-        byte @Nullable [] put(byte[] key, byte[] value) {
-            if (value != DELETED && outOfOrder.isEmpty() && appended.append(key, value)) return null;
-            return outOfOrder.put(key, value);
-        }
-
-        byte @Nullable [] get(byte[] key) {
-            var value = outOfOrder.isEmpty() ? null : outOfOrder.get(key);
-            return value != null ? value : appended.get(key);
-        }
-
-        /** Passes the records of the array first, because those of the map replace them. */
-        void forEach(BiConsumer<byte[], byte[]> action) {
-            appended.forEach(action);
-            outOfOrder.forEach(action);
-        }
-    }
+    private byte[] lastRevision = new byte[0];
 
     WriteBuffer() {
-        for (var bucket : Bucket.values()) buckets.put(bucket, new BucketBuffer());
+        for (var bucket : Bucket.values()) buckets.put(bucket, new ConcurrentSkipListMap<>(Arrays::compareUnsigned));
     }
 
-    private BucketBuffer bufferOf(Bucket bucket) {
+    private NavigableMap<byte[], byte[]> bufferOf(Bucket bucket) {
         return Objects.requireNonNull(buckets.get(bucket));
     }
 
     /** Buffers a value, or a deletion if it is {@link #DELETED}. Writer only. */
     void put(Bucket bucket, byte[] key, byte[] value) {
-
+        if (bucket == Bucket.KEY) {
+            if (value == DELETED || Arrays.compareUnsigned(key, lastRevision) <= 0) hasUnorderedRevisions = true;
+            lastRevision = key;
+        }
         long added = size(key, value);
         var replaced = bufferOf(bucket).put(key, value);
         if (replaced != null) added -= size(key, replaced);
@@ -117,11 +99,9 @@ final class WriteBuffer {
         return null;
     }
 
-    /** Adds a cursor for each non-empty structure, the shadowing one first. */
+    /** Adds the cursors that together have the buffered records of a range. */
     void addCursors(List<Backend.Cursor> cursors, Bucket bucket, byte[] from, byte @Nullable [] to) {
-        var bufferOf = bufferOf(bucket);
-        if (!bufferOf.outOfOrder.isEmpty()) cursors.add(new MapCursor(bufferOf.outOfOrder, from, to));
-        if (bufferOf.appended.size() > 0) cursors.add(bufferOf.appended.cursor(from, to));
+        if (!bufferOf(bucket).isEmpty()) cursors.add(new MapCursor(bufferOf(bucket), from, to));
         if (bucket == Bucket.KEY) lazy.forEach(records -> cursors.add(records.scan(from, to)));
     }
 
@@ -130,16 +110,15 @@ final class WriteBuffer {
      * Returns the last batch instead of passing it on. That is empty only if there are no such records.
      */
     WriteBatch forEachRevisionBatch(Consumer<WriteBatch> action) {
-        if (!bufferOf(Bucket.KEY).outOfOrder.isEmpty()) throw new IllegalStateException("revisions are out of order");
-        var appended = bufferOf(Bucket.KEY).appended;
+        if (hasUnorderedRevisions) throw new IllegalStateException("revisions are out of order");
         var parts = new ArrayList<Backend.Cursor>();
         var from = new byte[0];
         for (var records : lazy) {
-            parts.add(appended.cursor(from, records.firstKey()));
+            parts.add(new MapCursor(bufferOf(Bucket.KEY), from, records.firstKey()));
             from = records.firstKey();
             parts.add(records.scan(from, null));
         }
-        parts.add(appended.cursor(from, null));
+        parts.add(new MapCursor(bufferOf(Bucket.KEY), from, null));
         var batch = new WriteBatch();
         long batchBytes = 0;
         for (var part : parts) {
