@@ -16,16 +16,39 @@ import org.jspecify.annotations.Nullable;
  * 5.0, 7.0 t, 9.3]}, create revision 9 and version 1. A lookup at revision 6 finds 5.0, and one at 8 finds the
  * tombstone 7.0. Compacting at 6 leaves {@code [5.0, 7.0 t, 9.3]}, and at 7 {@code [9.3]}. A history always starts with
  * a put.
+ *
+ * <p>A history shares its arrays with later histories of the key: the single writer appends after {@code size}, where
+ * no reader of this object looks.
  */
-public abstract sealed class KeyHistory {
+public final class KeyHistory {
     /** Seven varints of at most ten bytes. */
     static final int MAX_PACKED_BYTES = 70;
+
+    /**
+     * The number of changes per array. A long history is never copied as a whole, which would briefly double its
+     * memory.
+     */
+    private static final int CHUNK = 1024;
+
+    private static final long[][] NO_CHUNKS = {};
+
+    /** What precedes the first put of a key. It never leaves this class. */
+    private static final KeyHistory EMPTY = new KeyHistory(NO_CHUNKS, new long[0], 0, 0, 0, 0, 0, 0);
 
     /** Computes the new history of a key, or null to remove the key. */
     public interface Update {
         @Nullable
         KeyHistory apply(byte[] key, KeyHistory history);
     }
+
+    /** Full arrays with the changes before {@link #changes}. */
+    private final long[][] chunks;
+    /** The number of compacted changes at the start of the first chunk. */
+    private final int skipped;
+    // Element 2i is the main revision. Element 2i + 1 has the record size in its upper half, and sub * 2, plus 1
+    // for a tombstone, in its lower half.
+    private final long[] changes;
+    private final int size;
 
     final int liveBytes;
 
@@ -34,236 +57,116 @@ public abstract sealed class KeyHistory {
     public final long version;
     public final long lease;
 
-    private KeyHistory(int liveBytes, long createRevision, long version, long lease) {
+    private KeyHistory(
+            long[][] chunks,
+            long[] changes,
+            int skipped,
+            int size,
+            int liveBytes,
+            long createRevision,
+            long version,
+            long lease) {
+        this.chunks = chunks;
+        this.skipped = skipped;
+        this.changes = changes;
+        this.size = size;
         this.liveBytes = liveBytes;
         this.createRevision = createRevision;
         this.version = version;
         this.lease = lease;
     }
 
-    /** A history of one put. This is the common case, so it is kept small. */
-    private static final class Single extends KeyHistory {
-        private final long main;
-        private final int sub;
-        private final int recordBytes;
-
-        Single(long main, int sub, int recordBytes, int liveBytes, long createRevision, long version, long lease) {
-            super(liveBytes, createRevision, version, lease);
-            this.main = main;
-            this.sub = sub;
-            this.recordBytes = recordBytes;
-        }
-
-        @Override
-        public int size() {
-            return 1;
-        }
-
-        @Override
-        public int find(long revision) {
-            return main <= revision ? 0 : -1;
-        }
-
-        @Override
-        public long main(int position) {
-            return main;
-        }
-
-        @Override
-        public int sub(int position) {
-            return sub;
-        }
-
-        @Override
-        public int recordBytes(int position) {
-            return recordBytes;
-        }
-
-        @Override
-        public boolean isTombstone(int position) {
-            return false;
-        }
-
-        @Override
-        KeyHistory append(
-                long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion, long newLease) {
-            long[] changes = {main, putWord(sub, recordBytes), newMain, word};
-            return new Many(Many.NO_CHUNKS, changes, 0, 2, newLiveBytes, newCreateRevision, newVersion, newLease);
-        }
-
-        @Override
-        KeyHistory suffixFrom(int first) {
-            return this;
-        }
-
-        @Override
-        long heapBytes() {
-            return 56;
-        }
-    }
-
-    /**
-     * A history of any length. It shares its arrays with later histories of the key: the single writer appends after
-     * {@code size}, where no reader of this object looks.
-     */
-    private static final class Many extends KeyHistory {
-        /**
-         * The number of changes per array. A long history is never copied as a whole, which would briefly double its
-         * memory.
-         */
-        private static final int CHUNK = 1024;
-
-        private static final long[][] NO_CHUNKS = {};
-
-        /** Full arrays with the changes before {@link #changes}. */
-        private final long[][] chunks;
-        /** The number of compacted changes at the start of the first chunk. */
-        private final int skipped;
-        // Element 2i is the main revision. Element 2i + 1 has the record size in its upper half, and sub * 2, plus 1
-        // for a tombstone, in its lower half.
-        private final long[] changes;
-        private final int size;
-
-        Many(
-                long[][] chunks,
-                long[] changes,
-                int skipped,
-                int size,
-                int liveBytes,
-                long createRevision,
-                long version,
-                long lease) {
-            super(liveBytes, createRevision, version, lease);
-            this.chunks = chunks;
-            this.skipped = skipped;
-            this.changes = changes;
-            this.size = size;
-        }
-
-        @Override
-        public int size() {
-            return size;
-        }
-
-        @Override
-        public int find(long revision) {
-            if (main(size - 1) <= revision) return size - 1;
-            int low = 0;
-            int high = size - 1;
-            while (low < high) {
-                int middle = (low + high) >>> 1;
-                if (main(middle) <= revision) low = middle + 1;
-                else high = middle;
-            }
-            return low - 1;
-        }
-
-        private long word(int position, int word) {
-            int chunk = (position + skipped) / CHUNK;
-            return (chunk < chunks.length ? chunks[chunk] : changes)[(position + skipped) % CHUNK * 2 + word];
-        }
-
-        /** The position of a change in {@link #changes}; negative if it is in a chunk. */
-        private int inChanges(int position) {
-            return position + skipped - chunks.length * CHUNK;
-        }
-
-        @Override
-        public long main(int position) {
-            return word(position, 0);
-        }
-
-        @Override
-        public int sub(int position) {
-            return (int) word(position, 1) >>> 1;
-        }
-
-        @Override
-        public int recordBytes(int position) {
-            return (int) (word(position, 1) >>> 32);
-        }
-
-        @Override
-        public boolean isTombstone(int position) {
-            return (word(position, 1) & 1) != 0;
-        }
-
-        @Override
-        KeyHistory append(
-                long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion, long newLease) {
-            var full = chunks;
-            var target = changes;
-            int position = inChanges(size);
-            if (position == CHUNK) {
-                full = Arrays.copyOf(chunks, chunks.length + 1);
-                full[chunks.length] = changes;
-                target = new long[2];
-                position = 0;
-            } else if (2 * position == changes.length) {
-                // Deletes are accepted even when memory is full, so they reserve no capacity for later changes.
-                target = Arrays.copyOf(changes, 2 * (newVersion == 0 ? position + 1 : Math.min(2 * position, CHUNK)));
-            }
-            target[2 * position] = newMain;
-            target[2 * position + 1] = word;
-            return new Many(full, target, skipped, size + 1, newLiveBytes, newCreateRevision, newVersion, newLease);
-        }
-
-        @Override
-        KeyHistory suffixFrom(int first) {
-            if (first == size - 1 && !isTombstone(first)) {
-                return new Single(
-                        main(first), sub(first), recordBytes(first), liveBytes, createRevision, version, lease);
-            }
-            int position = inChanges(first);
-            // Always a copy, because the writer may be appending to the array.
-            var rest = Arrays.copyOfRange(changes, 2 * Math.max(0, position), 2 * inChanges(size));
-            if (position >= 0) {
-                return new Many(NO_CHUNKS, rest, 0, size - first, liveBytes, createRevision, version, lease);
-            }
-            var full = Arrays.copyOfRange(chunks, (first + skipped) / CHUNK, chunks.length);
-            return new Many(
-                    full, rest, (first + skipped) % CHUNK, size - first, liveBytes, createRevision, version, lease);
-        }
-
-        @Override
-        long heapBytes() {
-            return 72 + Long.BYTES * (changes.length + 2L * CHUNK * chunks.length);
-        }
-    }
-
-    /** Estimates the heap used while the history is not packed, in bytes. */
-    abstract long heapBytes();
-
     /** Returns the number of changes. Their positions start at 0. */
-    public abstract int size();
+    public int size() {
+        return size;
+    }
 
     /** Returns the position of the newest change at or below {@code revision}, or -1 if there is none. */
-    public abstract int find(long revision);
+    public int find(long revision) {
+        if (main(size - 1) <= revision) return size - 1;
+        int low = 0;
+        int high = size - 1;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (main(middle) <= revision) low = middle + 1;
+            else high = middle;
+        }
+        return low - 1;
+    }
+
+    private long word(int position, int word) {
+        int chunk = (position + skipped) / CHUNK;
+        return (chunk < chunks.length ? chunks[chunk] : changes)[(position + skipped) % CHUNK * 2 + word];
+    }
+
+    /** The position of a change in {@link #changes}; negative if it is in a chunk. */
+    private int inChanges(int position) {
+        return position + skipped - chunks.length * CHUNK;
+    }
 
     /** Returns the revision of a change. */
-    public abstract long main(int position);
+    public long main(int position) {
+        return word(position, 0);
+    }
 
     /** Returns the place of a change among those of its revision. */
-    public abstract int sub(int position);
+    public int sub(int position) {
+        return (int) word(position, 1) >>> 1;
+    }
 
     /**
      * Returns the size of the stored key-value, or 0 for a tombstone. It lets a reader size its response without
      * reading any record.
      */
-    public abstract int recordBytes(int position);
-
-    /** Returns whether a change is a delete. */
-    public abstract boolean isTombstone(int position);
-
-    /** Returns the length of the key plus that of its newest value, or 0 if the newest change is a tombstone. */
-    public final int liveBytes() {
-        return liveBytes;
+    public int recordBytes(int position) {
+        return (int) (word(position, 1) >>> 32);
     }
 
-    abstract KeyHistory append(
-            long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion, long newLease);
+    /** Returns whether a change is a delete. */
+    public boolean isTombstone(int position) {
+        return (word(position, 1) & 1) != 0;
+    }
 
-    abstract KeyHistory suffixFrom(int first);
+    private KeyHistory append(
+            long newMain, long word, int newLiveBytes, long newCreateRevision, long newVersion, long newLease) {
+        var full = chunks;
+        var target = changes;
+        int position = inChanges(size);
+        if (position == CHUNK) {
+            full = Arrays.copyOf(chunks, chunks.length + 1);
+            full[chunks.length] = changes;
+            target = new long[2];
+            position = 0;
+        } else if (2 * position == changes.length) {
+            // Deletes are accepted even when memory is full, so they reserve no capacity for later changes.
+            target = Arrays.copyOf(changes, 2 * (newVersion == 0 ? position + 1 : Math.clamp(2L * position, 1, CHUNK)));
+        }
+        target[2 * position] = newMain;
+        target[2 * position + 1] = word;
+        return new KeyHistory(full, target, skipped, size + 1, newLiveBytes, newCreateRevision, newVersion, newLease);
+    }
+
+    private KeyHistory suffixFrom(int first) {
+        int position = inChanges(first);
+        // Always a copy, because the writer may be appending to the array.
+        var rest = Arrays.copyOfRange(changes, 2 * Math.max(0, position), 2 * inChanges(size));
+        if (position >= 0) {
+            return new KeyHistory(NO_CHUNKS, rest, 0, size - first, liveBytes, createRevision, version, lease);
+        }
+        var full = Arrays.copyOfRange(chunks, (first + skipped) / CHUNK, chunks.length);
+        return new KeyHistory(
+                full, rest, (first + skipped) % CHUNK, size - first, liveBytes, createRevision, version, lease);
+    }
+
+    /** Estimates the heap used while the history is not packed, in bytes. */
+    long heapBytes() {
+        return 72 + Long.BYTES * (changes.length + 2L * CHUNK * chunks.length);
+    }
+
+    /** Returns the length of the key plus that of its newest value, or 0 if the newest change is a tombstone. */
+    public int liveBytes() {
+        return liveBytes;
+    }
 
     private static long putWord(int sub, int recordBytes) {
         return (long) recordBytes << 32 | (long) sub << 1;
@@ -278,34 +181,24 @@ public abstract sealed class KeyHistory {
         long main = change.main();
         if (change.recordBytes() == 0) return existing == null ? null : existing.deleted(main, change.sub());
         // The create revision and the version cannot be derived, because earlier changes may be compacted.
-        long created = change.createRevision();
-        if (existing == null) {
-            return new Single(
-                    main,
-                    change.sub(),
-                    change.recordBytes(),
-                    change.liveBytes(),
-                    created,
-                    change.version(),
-                    change.lease());
-        }
         long word = putWord(change.sub(), change.recordBytes());
-        return existing.append(main, word, change.liveBytes(), created, change.version(), change.lease());
+        var before = existing == null ? EMPTY : existing;
+        return before.append(main, word, change.liveBytes(), change.createRevision(), change.version(), change.lease());
     }
 
-    public final KeyHistory deleted(long main, int sub) {
+    public KeyHistory deleted(long main, int sub) {
         return append(main, tombstoneWord(sub), 0, 0, 0, 0);
     }
 
     /**
      * Returns true for a single put, with or without a tombstone after it, so that a delete never unpacks a history.
      */
-    final boolean isPackable() {
+    boolean isPackable() {
         return size() == (isLive() ? 1 : 2);
     }
 
     /** Encodes a history that {@link #isPackable} as varints. */
-    final void pack(ByteBuffer out) {
+    void pack(ByteBuffer out) {
         putVarint(out, main(0));
         putVarint(out, sub(0));
         putVarint(out, recordBytes(0));
@@ -324,30 +217,31 @@ public abstract sealed class KeyHistory {
         long distance = readVarint(in);
         int last = (int) readVarint(in);
         long lease = (versionAndFlag & 1) == 0 ? 0 : readVarint(in);
+        long[] put = {main, putWord(sub, recordBytes)};
         return version > 0
-                ? new Single(main, sub, recordBytes, recordBytes - last, main - distance, version, lease)
-                : new Single(main, sub, recordBytes, 0, 0, 0, 0).deleted(main + distance, last);
+                ? new KeyHistory(NO_CHUNKS, put, 0, 1, recordBytes - last, main - distance, version, lease)
+                : new KeyHistory(NO_CHUNKS, put, 0, 1, 0, 0, 0, 0).deleted(main + distance, last);
     }
 
     /** Returns the revision of the newest change. */
-    public final long lastChange() {
+    public long lastChange() {
         return main(size() - 1);
     }
 
     /**
      * Returns the oldest revision at which a compaction removes a change, or {@link Long#MAX_VALUE} if there is none.
      */
-    final long compactableAt() {
+    long compactableAt() {
         return size() == 1 ? Long.MAX_VALUE : main(1);
     }
 
     /** Returns true if the newest change is a put. */
-    public final boolean isLive() {
+    public boolean isLive() {
         return version > 0;
     }
 
     /** Returns true if the key existed at {@code revision}. */
-    public final boolean isLiveAt(long revision) {
+    public boolean isLiveAt(long revision) {
         int position = find(revision);
         return position >= 0 && !isTombstone(position);
     }
@@ -357,7 +251,7 @@ public abstract sealed class KeyHistory {
      * tombstone at exactly that revision is removed here, but its record stays for watches, which then bypass the
      * index. Otherwise "delete, then compact" would free no memory.
      */
-    public final @Nullable KeyHistory compacted(long revision) {
+    public @Nullable KeyHistory compacted(long revision) {
         int first = firstKept(revision);
         if (first == size()) return null;
         return first == 0 ? this : suffixFrom(first);
@@ -366,7 +260,7 @@ public abstract sealed class KeyHistory {
     /**
      * Returns the position of the first change that a compaction at this revision keeps, or the size if it keeps none.
      */
-    public final int firstKept(long revision) {
+    public int firstKept(long revision) {
         int newest = find(revision);
         return newest < 0 || isTombstone(newest) ? newest + 1 : newest;
     }

@@ -71,8 +71,7 @@ abstract sealed class KeyNode {
     static final class Leaf extends KeyNode {
         static final Leaf EMPTY = withAggregates(LeafEntries.EMPTY);
 
-        /** Only ever replaced by a repacked copy of the same entries. */
-        private volatile LeafEntries entries;
+        private final LeafEntries entries;
 
         private Leaf(LeafEntries entries) {
             this.entries = entries;
@@ -106,15 +105,10 @@ abstract sealed class KeyNode {
 
         @Override
         long setHistory(byte[] key, KeyHistory history) {
-            long before = heapBytes;
-            var present = entries;
             include(history.lastChange(), history.compactableAt());
-            heapBytes += present.setHistory(search(key), history);
-            if (history.isPackable()) {
-                entries = present.repackIfWorthwhile();
-                heapBytes = OBJECT_BYTES + entries.heapBytes();
-            }
-            return heapBytes - before;
+            long grown = entries.setHistory(search(key), history);
+            heapBytes += grown;
+            return grown;
         }
 
         @Override

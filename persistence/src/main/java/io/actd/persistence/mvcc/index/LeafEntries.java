@@ -27,8 +27,6 @@ final class LeafEntries {
     static final int MAX_PACKED_KEY_BYTES =
             Character.MAX_VALUE / (KeyNode.MAX_FANOUT + 1) - 1 - KeyHistory.MAX_PACKED_BYTES;
 
-    private static final int REPACK_THRESHOLD = 16;
-
     /** This object, and the headers and padding of its first two arrays. */
     private static final int OBJECTS_BYTES = 72;
 
@@ -210,18 +208,6 @@ final class LeafEntries {
         System.arraycopy(sparse, to, copy, end, sparse.length - to);
         Arrays.fill(copy, from, end, null);
         return copy;
-    }
-
-    /** Returns a repacked copy if that saves enough memory, otherwise this object. */
-    LeafEntries repackIfWorthwhile() {
-        int packable = 0;
-        int others = 0;
-        for (var history : histories) {
-            if (history == null) continue;
-            if (history.isPackable()) packable++;
-            else others++;
-        }
-        return packable < REPACK_THRESHOLD && others > 0 ? this : pack(0, size());
     }
 
     /** Packs the entries in [from, to), at least one. */
