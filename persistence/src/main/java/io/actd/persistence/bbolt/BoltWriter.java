@@ -38,21 +38,17 @@ public final class BoltWriter {
     private long nextPage = FIRST_PAGE;
     private final SortedMap<byte[], byte[]> buckets = new TreeMap<>(Arrays::compareUnsigned);
     private byte @Nullable [] bucket;
-    private Elements leaf = new Elements();
+    private final List<Element> leaf = new ArrayList<>();
+    private long leafBytes = Page.HEADER_BYTES;
     private byte @Nullable [] lastKey;
     /** The branch levels, lowest first. */
     private final List<Branches> levels = new ArrayList<>();
 
-    /** The elements of a leaf page. */
-    private static final class Elements {
-        private final List<byte[]> keys = new ArrayList<>();
-        private final List<byte[]> values = new ArrayList<>();
-        private long bytes = Page.HEADER_BYTES;
-
-        void add(byte[] key, byte[] value) {
-            keys.add(key);
-            values.add(value);
-            bytes += Page.ELEMENT_BYTES + key.length + value.length;
+    /** A record in a leaf, or a child with its first key and an empty value in a branch. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Element(byte[] key, byte[] value, long child) {
+        long bytes() {
+            return (long) Page.ELEMENT_BYTES + key.length + value.length;
         }
     }
 
@@ -61,15 +57,14 @@ public final class BoltWriter {
      * branch with fewer.
      */
     private static final class Branches {
-        private final List<byte[]> keys = new ArrayList<>();
-        private final List<Long> children = new ArrayList<>();
+        private final List<Element> children = new ArrayList<>();
         private boolean written;
 
         /** Returns how many children fill a page, or 0 if there are not enough yet. */
         int fullPageChildren() {
-            int bytes = Page.HEADER_BYTES;
-            for (int i = 0; i < keys.size() - 2; i++) {
-                bytes += Page.ELEMENT_BYTES + keys.get(i).length;
+            long bytes = Page.HEADER_BYTES;
+            for (int i = 0; i < children.size() - 2; i++) {
+                bytes += children.get(i).bytes();
                 if (bytes > PAGE_BYTES && i >= 2) return i;
             }
             return 0;
@@ -135,47 +130,31 @@ public final class BoltWriter {
             throw new IllegalArgumentException("keys out of order");
         }
         lastKey = key;
-        leaf.add(key, value);
-        if (leaf.bytes >= LEAF_BYTES) finishLeaf();
+        leaf.add(new Element(key, value, 0));
+        leafBytes += leaf.getLast().bytes();
+        if (leafBytes >= LEAF_BYTES) finishLeaf();
     }
 
     private void finishLeaf() throws IOException {
-        var ended = leaf;
-        leaf = new Elements();
-        long page = writeLeaf(ended, 0);
-        addChild(0, ended.keys.isEmpty() ? ZEROS : ended.keys.getFirst(), page);
+        addChild(0, leaf.isEmpty() ? ZEROS : leaf.getFirst().key, writePage(Page.LEAF, 0, leaf));
+        leaf.clear();
+        leafBytes = Page.HEADER_BYTES;
     }
 
     private void addChild(int level, byte[] firstKey, long page) throws IOException {
         if (level == levels.size()) levels.add(new Branches());
         var branches = levels.get(level);
-        branches.keys.add(firstKey);
-        branches.children.add(page);
+        branches.children.add(new Element(firstKey, new byte[0], page));
         int full = branches.fullPageChildren();
         if (full > 0) writeBranch(level, full);
     }
 
     private void writeBranch(int level, int children) throws IOException {
         var branches = levels.get(level);
-        var keys = branches.keys.subList(0, children);
-        var ids = branches.children.subList(0, children);
-        var first = keys.getFirst();
-        long bytes = Page.HEADER_BYTES;
-        for (var key : keys) bytes += Page.ELEMENT_BYTES + key.length;
-        long page = writePageHeader(Page.BRANCH, children, bytes);
-        var elements = elements(children);
-        int position = Page.ELEMENT_BYTES * children;
-        for (int i = 0; i < children; i++) {
-            elements.putInt(position - Page.ELEMENT_BYTES * i)
-                    .putInt(keys.get(i).length)
-                    .putLong(ids.get(i));
-            position += keys.get(i).length;
-        }
-        out.write(elements.array());
-        for (var key : keys) out.write(key);
-        padPage(bytes);
-        keys.clear();
-        ids.clear();
+        var elements = branches.children.subList(0, children);
+        var first = elements.getFirst().key;
+        long page = writePage(Page.BRANCH, 0, elements);
+        elements.clear();
         branches.written = true;
         addChild(level + 1, first, page);
     }
@@ -183,14 +162,14 @@ public final class BoltWriter {
     private void finishBucket() throws IOException {
         var name = bucket;
         if (name == null) return;
-        if (!leaf.keys.isEmpty() || levels.isEmpty()) finishLeaf();
+        if (!leaf.isEmpty() || levels.isEmpty()) finishLeaf();
         int level = 0;
         while (levels.get(level).written || levels.get(level).children.size() > 1) {
             writeBranch(level, levels.get(level).children.size());
             level++;
         }
         // The bucket's root page, and its sequence, which etcd never uses.
-        long root = levels.get(level).children.getFirst();
+        long root = levels.get(level).children.getFirst().child;
         buckets.put(name, littleEndian(16).putLong(root).putLong(0).array());
         levels.clear();
         lastKey = null;
@@ -206,12 +185,12 @@ public final class BoltWriter {
      */
     public boolean finish() throws IOException {
         if (pages() > pages) throw new IllegalStateException(pages() + " pages instead of at most " + pages);
-        var root = new Elements();
-        buckets.forEach(root::add);
-        if (root.bytes > PAGE_BYTES) throw new IllegalStateException("too many buckets for one page");
+        var root = new ArrayList<Element>();
+        buckets.forEach((name, bucketHeader) -> root.add(new Element(name, bucketHeader, 0)));
+        if (pageBytes(root) > PAGE_BYTES) throw new IllegalStateException("too many buckets for one page");
         for (int i = 0; i < LEAF_BYTES / PAGE_BYTES; i++) {
             if (nextPage == pages - ROOT_PAGES) {
-                writeLeaf(root, Page.BUCKET);
+                writePage(Page.LEAF, Page.BUCKET, root);
                 return true;
             }
             out.write(ZEROS);
@@ -220,52 +199,38 @@ public final class BoltWriter {
         return false;
     }
 
-    private long writeLeaf(Elements content, int flags) throws IOException {
-        int count = content.keys.size();
-        long page = writePageHeader(Page.LEAF, count, content.bytes);
-        var elements = elements(count);
-        int position = Page.ELEMENT_BYTES * count;
-        for (int i = 0; i < count; i++) {
-            int keyBytes = content.keys.get(i).length;
-            int valueBytes = content.values.get(i).length;
-            elements.putInt(flags)
-                    .putInt(position - Page.ELEMENT_BYTES * i)
-                    .putInt(keyBytes)
-                    .putInt(valueBytes);
-            position += keyBytes + valueBytes;
+    /** Writes a leaf or a branch, and returns its page ID. Only the elements of a leaf have flags. */
+    private long writePage(int kind, int flags, List<Element> elements) throws IOException {
+        long bytes = pageBytes(elements);
+        long page = nextPage;
+        nextPage += Math.ceilDiv(bytes, PAGE_BYTES);
+        if (nextPage > pages) throw new IllegalStateException("more than " + pages + " pages");
+        var head = littleEndian(Page.HEADER_BYTES + Page.ELEMENT_BYTES * elements.size());
+        head.putLong(page).putShort((short) kind).putShort((short) elements.size());
+        head.putInt((int) (nextPage - page - 1)); // overflow pages
+        int keyPosition = head.capacity();
+        for (var element : elements) {
+            int distance = keyPosition - head.position();
+            if (kind == Page.LEAF) head.putInt(flags);
+            head.putInt(distance).putInt(element.key.length);
+            if (kind == Page.LEAF) head.putInt(element.value.length);
+            else head.putLong(element.child);
+            keyPosition += element.key.length + element.value.length;
         }
-        out.write(elements.array());
-        for (int i = 0; i < count; i++) {
-            out.write(content.keys.get(i));
-            out.write(content.values.get(i));
+        out.write(head.array());
+        for (var element : elements) {
+            out.write(element.key);
+            out.write(element.value);
         }
-        padPage(content.bytes);
+        out.write(ZEROS, 0, Math.floorMod(-bytes, PAGE_BYTES));
         return page;
     }
 
-    private static ByteBuffer elements(int count) {
-        return littleEndian(Page.ELEMENT_BYTES * count);
+    private static long pageBytes(List<Element> elements) {
+        return Page.HEADER_BYTES + elements.stream().mapToLong(Element::bytes).sum();
     }
 
     private static ByteBuffer littleEndian(int bytes) {
         return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private long writePageHeader(int kind, int count, long bytes) throws IOException {
-        long page = nextPage;
-        long pageCount = (bytes + PAGE_BYTES - 1) / PAGE_BYTES;
-        nextPage += pageCount;
-        if (nextPage > pages) throw new IllegalStateException("more than " + pages + " pages");
-        out.write(littleEndian(Page.HEADER_BYTES)
-                .putLong(page)
-                .putShort((short) kind)
-                .putShort((short) count)
-                .putInt((int) pageCount - 1)
-                .array());
-        return page;
-    }
-
-    private void padPage(long bytes) throws IOException {
-        out.write(ZEROS, 0, (int) (-bytes & PAGE_BYTES - 1));
     }
 }
