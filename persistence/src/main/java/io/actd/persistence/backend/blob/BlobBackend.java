@@ -96,7 +96,7 @@ public final class BlobBackend implements Backend {
         return pointer == null ? stored : read(key, pointer, reader);
     }
 
-    private byte[] read(byte[] key, BlobPointer pointer, BlobFiles.Reader reader) {
+    byte[] read(byte[] key, BlobPointer pointer, BlobFiles.Reader reader) {
         try {
             return reader.read(pointer);
         } catch (DamagedRecordException e) {
@@ -216,7 +216,7 @@ public final class BlobBackend implements Backend {
         }
     }
 
-    private void store(WriteBatch stored, boolean sync) {
+    void store(WriteBatch stored, boolean sync) {
         database.write(stored, sync);
         pointers.update(stored);
         if (damage.recordCount() > 0) stored.mutations().forEach(record -> damage.remove(record.key()));
@@ -247,7 +247,7 @@ public final class BlobBackend implements Backend {
         return pointers.heapBytes();
     }
 
-    private synchronized void exclusively(Runnable write) {
+    synchronized void exclusively(Runnable write) {
         if (failure != null) throw failure;
         try {
             write.run();
@@ -270,8 +270,7 @@ public final class BlobBackend implements Backend {
     @Override
     public BlobUsage collectBlobs(boolean thorough, Runnable afterStep) {
         while (loadPointers()) afterStep.run();
-        var collector = new BlobCollector(
-                files, pointers, sizes.fileBytes, this::read, this::exclusively, batch -> store(batch, true));
+        var collector = new BlobCollector(this, files, pointers, sizes.fileBytes);
         exclusively(() -> writer.leave(collector.choose(thorough)));
         return collector.run(
                 afterStep, environment.startProgress("defragmenting blob files", Unit.BYTES, collector.bytesToCopy()));

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,43 +38,24 @@ final class BlobCollector {
     /** Every start and every collection ends a file early. Above this number, such files are merged. */
     private static final int MAX_SHORT_FILES = 8;
 
-    /** Reads a value, and has it repaired if it is damaged. */
-    interface ValueReader {
-        byte[] read(byte[] key, BlobPointer pointer, BlobFiles.Reader reader);
-    }
-
+    private final BlobBackend backend;
     private final BlobFiles files;
-    private final ValueReader valueReader;
     private final PointerTable pointers;
     private final BlobFiles.Writer writer;
     private final int fileBytes;
-    private final Consumer<Runnable> exclusively;
-    private final Consumer<WriteBatch> database;
     private final Set<Long> victims = new TreeSet<>();
     private long remainingGarbageBytes;
     private long bytesToCopy;
     /** The key at which the next step continues. Null at the end of the table. */
     private byte @Nullable [] position = {};
 
-    /**
-     * @param pointers must be complete
-     * @param exclusively runs a task while there is no write to the database, and throws if one has failed
-     * @param database durably writes a batch to the database and to the table
-     */
-    BlobCollector(
-            BlobFiles files,
-            PointerTable pointers,
-            int fileBytes,
-            ValueReader valueReader,
-            Consumer<Runnable> exclusively,
-            Consumer<WriteBatch> database) {
+    /** Creates a collector for the files of a backend, whose table of pointers must be complete. */
+    BlobCollector(BlobBackend backend, BlobFiles files, PointerTable pointers, int fileBytes) {
+        this.backend = backend;
         this.files = files;
-        this.valueReader = valueReader;
         this.pointers = pointers;
         this.writer = files.new Writer(fileBytes);
         this.fileBytes = fileBytes;
-        this.exclusively = exclusively;
-        this.database = database;
     }
 
     /**
@@ -142,10 +122,10 @@ final class BlobCollector {
 
     private void deleteEmptyFiles(Runnable afterStep) {
         var empty = new ArrayList<Long>();
-        exclusively.accept(() ->
+        backend.exclusively(() ->
                 victims.stream().filter(file -> pointers.liveBytes(file) == 0).forEach(empty::add));
         for (long file : empty) {
-            exclusively.accept(() -> victims.remove(file));
+            backend.exclusively(() -> victims.remove(file));
             files.delete(file);
             afterStep.run();
         }
@@ -157,8 +137,7 @@ final class BlobCollector {
             for (var remaining = values.iterator(); remaining.hasNext(); ) {
                 var value = remaining.next();
                 try {
-                    copies.add(
-                            writer.append(ByteBuffer.wrap(valueReader.read(value.getKey(), value.getValue(), reader))));
+                    copies.add(writer.append(ByteBuffer.wrap(backend.read(value.getKey(), value.getValue(), reader))));
                 } catch (DamagedRecordException e) {
                     remaining.remove(); // its file stays until the record is repaired or compacted
                 }
@@ -166,14 +145,14 @@ final class BlobCollector {
         }
         writer.flush(true);
         afterStep.run();
-        exclusively.accept(() -> {
+        backend.exclusively(() -> {
             var batch = new WriteBatch();
             for (int i = 0; i < copies.size(); i++) {
                 var key = values.get(i).getKey();
                 // A compaction may have deleted the record meanwhile, or a repair may have moved it.
                 if (values.get(i).getValue().equals(pointers.find(key))) batch.put(Bucket.KEY, key, copies.get(i));
             }
-            database.accept(batch);
+            backend.store(batch, true);
         });
     }
 }
