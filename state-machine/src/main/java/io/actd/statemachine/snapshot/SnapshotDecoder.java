@@ -2,7 +2,6 @@ package io.actd.statemachine.snapshot;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes a snapshot chunk by chunk, and holds one chunk and one record in memory. It emits only records whose checksum
@@ -24,7 +23,7 @@ final class SnapshotDecoder {
     /** The bytes between position and limit are not decoded yet. */
     private ByteBuffer pending = ByteBuffer.allocate(0);
 
-    private @Nullable SnapshotHeader header;
+    private boolean hasHeader;
     private long recordCount;
     private boolean finished;
 
@@ -73,14 +72,20 @@ final class SnapshotDecoder {
 
     private boolean decodeNext() {
         if (!pending.hasRemaining() || finished) return false;
-        if (header == null) {
-            header = SnapshotHeader.decode(pending);
-            if (header != null && !header.equals(expected)) {
-                throw new CorruptSnapshotException("snapshot of " + header + " instead of " + expected);
-            }
-            return header != null;
-        }
+        if (!hasHeader) return decodeHeader();
         return pending.get(pending.position()) == SnapshotEncoder.TRAILER ? decodeTrailer() : decodeRecord();
+    }
+
+    private boolean decodeHeader() {
+        var header = ByteBuffer.wrap(expected.encode());
+        if (pending.remaining() < header.limit()) return false;
+        if (!pending.slice(pending.position(), header.limit()).equals(header)) {
+            throw new CorruptSnapshotException(
+                    "the header is not that of version " + SnapshotHeader.VERSION + " for " + expected);
+        }
+        pending.position(pending.position() + header.limit());
+        hasHeader = true;
+        return true;
     }
 
     private boolean decodeTrailer() {
