@@ -1,8 +1,8 @@
 package io.actd.statemachine.cluster;
 
-import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.protocol.api.InternalRaftRequest;
-import java.io.IOException;
+import io.actd.protocol.api.V2Request;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 public record V2Entry(String method, String path, String value) {
     private static final int ID = 1 << 3;
     private static final int METHOD = 2 << 3 | 2;
-    private static final int PATH = 3 << 3 | 2;
-    private static final int VALUE = 4 << 3 | 2;
     private static final Set<String> METHODS = Set.of("PUT", "POST", "DELETE", "QGET", "SYNC", "GET", "HEAD");
     private static final Pattern ATTRIBUTES = Pattern.compile("/0/members/([0-9a-f]{1,16})/attributes");
 
@@ -23,31 +21,12 @@ public record V2Entry(String method, String path, String value) {
     public static @Nullable V2Entry parse(byte[] bytes) {
         if (bytes[0] != ID && bytes[0] != METHOD) return null;
         try {
-            var in = CodedInputStream.newInstance(bytes);
-            int tag = in.readTag();
-            if (tag == ID) {
-                in.readUInt64();
-                tag = in.readTag();
-            }
-            if (tag != METHOD) return null;
-            var method = in.readString();
-            return METHODS.contains(method) ? rest(method, in) : null;
-        } catch (IOException e) {
+            var request = V2Request.parseFrom(bytes);
+            if (!METHODS.contains(request.getMethod())) return null;
+            return new V2Entry(request.getMethod(), request.getPath(), request.getValue());
+        } catch (InvalidProtocolBufferException e) {
             return null; // not a v2 entry: the v3 parser reports the error
         }
-    }
-
-    private static V2Entry rest(String method, CodedInputStream in) throws IOException {
-        var path = "";
-        var value = "";
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            switch (tag) {
-                case PATH -> path = in.readString();
-                case VALUE -> value = in.readString();
-                default -> in.skipField(tag);
-            }
-        }
-        return new V2Entry(method, path, value);
     }
 
     /** Returns the equivalent v3 entry, or null if the command is ignored. */
