@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import com.google.common.base.Suppliers;
 import io.actd.protocol.EtcdError;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,25 +12,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.BackpressureTimeoutException;
-import org.apache.pekko.stream.Outlet;
-import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.stage.AsyncCallback;
-import org.apache.pekko.stream.stage.GraphStage;
-import org.apache.pekko.stream.stage.GraphStageLogic;
-import org.apache.pekko.stream.stage.OutHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A source that reads one element from a cursor for each pull. Each read is a separate task, so many responses share an
- * executor.
+ * executor. It can be materialized only once.
  *
  * <p>Pekko's {@code Source.unfoldResourceAsync} runs on the dispatcher for blocking I/O. That is an asynchronous
  * boundary, whose buffer reads 16 elements ahead, outside any memory budget.
  */
-public final class PullSource<R, T> extends GraphStage<SourceShape<T>> {
+public final class PullSource {
     /** How long a client may read nothing, because the cursor holds memory and old records meanwhile. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
@@ -41,23 +36,22 @@ public final class PullSource<R, T> extends GraphStage<SourceShape<T>> {
      */
     public record Cursor<T>(Supplier<@Nullable T> next, Runnable close) {}
 
-    private final Outlet<T> out = Outlet.create("PullSource.out");
-    private final SourceShape<T> shape = SourceShape.of(out);
-    private final Supplier<CompletionStage<R>> open;
-    private final Function<R, CompletionStage<Optional<T>>> read;
-    private final Consumer<R> close;
-
-    private PullSource(
-            Supplier<CompletionStage<R>> open, Function<R, CompletionStage<Optional<T>>> read, Consumer<R> close) {
-        this.open = open;
-        this.read = read;
-        this.close = close;
-    }
+    private PullSource() {}
 
     /** Returns the source for a resource whose functions do not block. {@code read} completes empty at the end. */
     public static <R, T> Source<T, NotUsed> of(
             Supplier<CompletionStage<R>> open, Function<R, CompletionStage<Optional<T>>> read, Consumer<R> close) {
-        return Source.fromGraph(new PullSource<>(open, read, close));
+        Supplier<CompletionStage<R>> resource = Suppliers.memoize(open::get);
+        return Source.<NotUsed, T>unfoldAsync(NotUsed.getInstance(), none -> resource.get()
+                        .thenCompose(read)
+                        .thenApply(next -> next.map(element -> Pair.create(none, element))))
+                .mapError(CompletionException.class, Throwable::getCause)
+                .watchTermination((none, terminated) -> {
+                    var opened = resource.get();
+                    // Without an executor, Pekko's stage would run the callback on the common pool.
+                    terminated.whenCompleteAsync((done, failure) -> opened.thenAccept(close), Runnable::run);
+                    return none;
+                });
     }
 
     /**
@@ -72,42 +66,5 @@ public final class PullSource<R, T> extends GraphStage<SourceShape<T>> {
                         cursor -> cursor.close.run())
                 .backpressureTimeout(STALL_TIMEOUT)
                 .mapError(BackpressureTimeoutException.class, e -> new RpcException(EtcdError.DEADLINE_EXCEEDED));
-    }
-
-    @Override
-    public SourceShape<T> shape() {
-        return shape;
-    }
-
-    @Override
-    public GraphStageLogic createLogic(Attributes attributes) {
-        return new Logic(open.get());
-    }
-
-    private final class Logic extends GraphStageLogic implements OutHandler {
-        private final CompletionStage<R> resource;
-        private final AsyncCallback<Optional<T>> onRead =
-                createAsyncCallback(next -> next.ifPresentOrElse(element -> push(out, element), this::completeStage));
-        private final AsyncCallback<Throwable> onFailed = createAsyncCallback(
-                failure -> failStage(failure instanceof CompletionException ? failure.getCause() : failure));
-
-        Logic(CompletionStage<R> resource) {
-            super(shape);
-            this.resource = resource;
-            setHandler(out, this);
-        }
-
-        @Override
-        public void onPull() {
-            resource.thenCompose(read).whenComplete((next, failure) -> {
-                if (failure == null) onRead.invoke(next);
-                else onFailed.invoke(failure);
-            });
-        }
-
-        @Override
-        public void postStop() {
-            resource.thenAccept(close);
-        }
     }
 }

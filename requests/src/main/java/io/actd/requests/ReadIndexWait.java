@@ -26,7 +26,6 @@ record ReadIndexWait(
 
     @Override
     public void reject(EtcdError error) {
-
         call.times().add(CallTimes.Phase.READ_INDEX, call.nanoTime() - startNanos);
         boolean likeWrite = consistency == Consistency.REPLICATED
                 && error == EtcdError.TIMEOUT
