@@ -30,7 +30,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * <p>This initial behavior only waits for WAL recovery; {@link FollowerBehavior}, {@link CandidateBehavior} and
  * {@link LeaderBehavior} follow. Client requests are bounded before they reach the mailbox ({@code PendingResponses},
  * {@code MemberFacade}), and peer messages by their windows. Parent of the {@link WalWriter} and the {@link Applier}:
- * if any of the three fails, all stop and the member exits.
+ * if any of the three fails, all stop, and the member reopens or ends.
  */
 public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     /** The messages of the Raft node. */

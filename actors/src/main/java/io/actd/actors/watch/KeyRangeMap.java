@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,27 +80,23 @@ final class KeyRangeMap<V> {
     void forEachContaining(ByteString key, Consumer<V> visitor) {
         var single = singles.get(key);
         if (single != null) visitor.accept(single);
-        visit(root, key, visitor);
+        anyContaining(root, key, value -> {
+            visitor.accept(value);
+            return false;
+        });
     }
 
     /** Returns whether some range contains the key. */
     boolean covers(ByteString key) {
-        return singles.containsKey(key) || covers(root, key);
+        return singles.containsKey(key) || anyContaining(root, key, value -> true);
     }
 
-    private static <V> void visit(@Nullable Node<V> node, ByteString key, Consumer<V> visitor) {
-        if (node == null || !isBelow(key, node.highestEnd)) return;
-        visit(node.left, key, visitor);
-        if (ORDER.compare(node.start, key) > 0) return;
-        if (isBelow(key, node.end)) visitor.accept(node.value);
-        visit(node.right, key, visitor);
-    }
-
-    private static <V> boolean covers(@Nullable Node<V> node, ByteString key) {
+    /** Tests the values of the ranges that contain the key in ascending order, until one passes. */
+    private static <V> boolean anyContaining(@Nullable Node<V> node, ByteString key, Predicate<V> test) {
         if (node == null || !isBelow(key, node.highestEnd)) return false;
-        if (covers(node.left, key)) return true;
+        if (anyContaining(node.left, key, test)) return true;
         if (ORDER.compare(node.start, key) > 0) return false;
-        return isBelow(key, node.end) || covers(node.right, key);
+        return (isBelow(key, node.end) && test.test(node.value)) || anyContaining(node.right, key, test);
     }
 
     private @Nullable Node<V> find(ByteString start, @Nullable ByteString end) {
@@ -112,14 +109,16 @@ final class KeyRangeMap<V> {
         return null;
     }
 
-    private static <V> Node<V> insert(@Nullable Node<V> tree, Node<V> added) {
+    private static <V> @Nullable Node<V> insert(@Nullable Node<V> tree, Node<V> added) {
         if (tree == null) return added;
         if (compare(added.start, added.end, tree) < 0) {
-            tree.left = insert(tree.left, added);
-            return tree.left.priority > tree.priority ? rotateRight(tree, tree.left) : updateHighestEnd(tree);
+            var low = insert(tree.left, added);
+            tree.left = null;
+            return merge(low, updateHighestEnd(tree));
         }
-        tree.right = insert(tree.right, added);
-        return tree.right.priority > tree.priority ? rotateLeft(tree, tree.right) : updateHighestEnd(tree);
+        var high = insert(tree.right, added);
+        tree.right = null;
+        return merge(updateHighestEnd(tree), high);
     }
 
     private static <V> @Nullable Node<V> remove(@Nullable Node<V> tree, ByteString start, @Nullable ByteString end) {
@@ -141,18 +140,6 @@ final class KeyRangeMap<V> {
         }
         high.left = merge(low, high.left);
         return updateHighestEnd(high);
-    }
-
-    private static <V> Node<V> rotateRight(Node<V> tree, Node<V> left) {
-        tree.left = left.right;
-        left.right = updateHighestEnd(tree);
-        return updateHighestEnd(left);
-    }
-
-    private static <V> Node<V> rotateLeft(Node<V> tree, Node<V> right) {
-        tree.right = right.left;
-        right.left = updateHighestEnd(tree);
-        return updateHighestEnd(right);
     }
 
     private static <V> Node<V> updateHighestEnd(Node<V> node) {
