@@ -16,7 +16,9 @@ import io.opentelemetry.sdk.trace.samplers.Sampler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +31,15 @@ public final class Tracing implements AutoCloseable {
     private static final Duration EXPORT_INTERVAL = Duration.ofSeconds(1);
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 500;
     private static final double MILLION = 1e6;
+    private static final int MAX_TIMESTAMPS = 4096;
 
-    private static final TextMapGetter<String> HEADER = new TextMapGetter<>() {
-        @Override
-        public @Nullable String get(@Nullable String parent, String key) {
-            return key.equals(PARENT) ? parent : null;
-        }
-    };
+    private static final TextMapGetter<String> HEADER = (parent, key) -> key.equals(PARENT) ? parent : null;
 
     private final SdkTracerProvider provider;
     final Tracer tracer;
-    private final IndexTimestamps persisted = new IndexTimestamps();
-    private final IndexTimestamps committed = new IndexTimestamps();
+    // When each stage has reached the latest log indexes, in nanoseconds.
+    private final NavigableMap<Long, Long> persisted = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Long, Long> committed = new ConcurrentSkipListMap<>();
     /** The traced calls whose commands are in flight, by request ID. */
     final Map<Long, CallTrace> inFlight = new ConcurrentHashMap<>();
 
@@ -83,12 +82,12 @@ public final class Tracing implements AutoCloseable {
 
     /** Records the time at which the local log became durable up to this index. */
     public void persisted(long index) {
-        persisted.record(index, System.nanoTime());
+        record(persisted, index);
     }
 
     /** Records the time at which this member learned that the log is committed up to this index. */
     public void committed(long index) {
-        committed.record(index, System.nanoTime());
+        record(committed, index);
     }
 
     /** Tells the trace of a request, if it has one, when its entry was persisted, committed and applied. */
@@ -96,9 +95,20 @@ public final class Tracing implements AutoCloseable {
         var call = inFlight.isEmpty() ? null : inFlight.remove(requestId);
         if (call == null) return;
         long now = System.nanoTime();
-        long committedAt = committed.timeOf(index, now);
+        long committedAt = timeOf(committed, index, now);
         // The call does not wait for the local WAL once the other members have committed its entry.
-        call.applied(Math.min(persisted.timeOf(index, now), committedAt), committedAt, now);
+        call.applied(Math.min(timeOf(persisted, index, now), committedAt), committedAt, now);
+    }
+
+    private static void record(NavigableMap<Long, Long> times, long index) {
+        times.tailMap(index, false).clear(); // if the log was truncated
+        times.putIfAbsent(index, System.nanoTime());
+        if (times.size() > MAX_TIMESTAMPS) times.pollFirstEntry();
+    }
+
+    private static long timeOf(NavigableMap<Long, Long> times, long index, long otherwise) {
+        var reached = times.ceilingEntry(index);
+        return reached == null ? otherwise : reached.getValue();
     }
 
     /** Flushes the remaining spans, waiting at most 500 ms for the collector. */
