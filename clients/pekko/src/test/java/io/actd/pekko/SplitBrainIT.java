@@ -62,6 +62,8 @@ class SplitBrainIT {
 
         @Nullable
         String address;
+        /** The addresses of the members that are up, as far as this node knows. */
+        List<String> members = List.of();
         /** How often its actor system has terminated. */
         int terminations;
         /** The time at which it got the singleton; 0 if it does not have it. */
@@ -101,6 +103,7 @@ class SplitBrainIT {
                 long time = Long.parseLong(words[1]);
                 switch (words[2]) {
                     case "up" -> address = words[3];
+                    case "sees" -> members = List.of(words[3].split(" "));
                     case "down" -> {
                         address = null;
                         terminations++;
@@ -147,8 +150,16 @@ class SplitBrainIT {
                 .toList();
     }
 
+    /**
+     * Pekko detects the loss of a node that has only just joined seconds later than that of the others, and may then
+     * down all nodes as unstable. So the gossip must have converged.
+     */
     private synchronized boolean isHealthy() {
-        return nodes.stream().allMatch(node -> node.address != null) && singletonHost() != null;
+        return singletonHost() != null && nodes.stream().allMatch(this::isSeenByAll);
+    }
+
+    private boolean isSeenByAll(Node node) {
+        return node.address != null && nodes.stream().allMatch(other -> other.members.contains(node.address));
     }
 
     private synchronized @Nullable Node singletonHost() {

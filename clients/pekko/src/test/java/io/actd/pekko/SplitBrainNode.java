@@ -1,26 +1,32 @@
 package io.actd.pekko;
 
+import com.google.common.collect.Streams;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterActorRefProvider;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManager;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManagerSettings;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 
 /**
  * A node of {@link SplitBrainIT}. Each line of its input is the address of a node from which it must disconnect. It
- * prints when it joins or leaves a cluster, and when it starts or stops the singleton. After its actor system has
- * terminated, it starts a new one.
+ * prints when it joins or leaves a cluster, which members it sees, and when it starts or stops the singleton. After its
+ * actor system has terminated, it starts a new one.
  */
 final class SplitBrainNode {
     /** The start of each line for {@link SplitBrainIT}. The time in nanoseconds and the event follow. */
@@ -80,9 +86,26 @@ final class SplitBrainNode {
                     "only");
             ClusterJoin.cluster(system)
                     .thenRun(() -> report("up " + Cluster.get(system).selfAddress()));
+            reportMembers(system);
             system.getWhenTerminated().toCompletableFuture().join();
             report("down");
         }
+    }
+
+    /** Reports the members that are up whenever they change, and all members have seen that change. */
+    private static void reportMembers(ActorSystem system) {
+        var reported = new AtomicReference<>("");
+        Runnable poll = () -> {
+            var state = Cluster.get(system).state();
+            var members = Streams.stream(state.getMembers())
+                    .filter(member -> member.status().equals(MemberStatus.up()))
+                    .map(Member::address)
+                    .toList();
+            if (members.isEmpty() || !state.getSeenBy().containsAll(members)) return;
+            var addresses = members.stream().map(Address::toString).collect(Collectors.joining(" "));
+            if (!reported.getAndSet(addresses).equals(addresses)) report("sees " + addresses);
+        };
+        system.scheduler().scheduleWithFixedDelay(Duration.ZERO, Duration.ofMillis(100), poll, system.dispatcher());
     }
 
     private static void readCommands(AtomicReference<ActorSystem> current) {
