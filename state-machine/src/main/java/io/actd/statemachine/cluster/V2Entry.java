@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A v2 API command, as etcd up to 3.5 writes it to publish members and the cluster version (spec FM-42). All other v2
  * commands are ignored.
  */
-public record V2Entry(String method, String path, String value) {
+public record V2Entry(V2Request request) {
     private static final int ID = 1 << 3;
     private static final int METHOD = 2 << 3 | 2;
     private static final Set<String> METHODS = Set.of("PUT", "POST", "DELETE", "QGET", "SYNC", "GET", "HEAD");
@@ -22,8 +22,7 @@ public record V2Entry(String method, String path, String value) {
         if (bytes[0] != ID && bytes[0] != METHOD) return null;
         try {
             var request = V2Request.parseFrom(bytes);
-            if (!METHODS.contains(request.getMethod())) return null;
-            return new V2Entry(request.getMethod(), request.getPath(), request.getValue());
+            return METHODS.contains(request.getMethod()) ? new V2Entry(request) : null;
         } catch (InvalidProtocolBufferException e) {
             return null; // not a v2 entry: the v3 parser reports the error
         }
@@ -31,7 +30,9 @@ public record V2Entry(String method, String path, String value) {
 
     /** Returns the equivalent v3 entry, or null if the command is ignored. */
     public @Nullable InternalRaftRequest toV3() {
-        if (!method.equals("PUT")) return null;
+        if (!request.getMethod().equals("PUT")) return null;
+        var path = request.getPath().toStringUtf8();
+        var value = request.getValue().toStringUtf8();
         var entry = InternalRaftRequest.newBuilder();
         var attributes = ATTRIBUTES.matcher(path);
         if (path.equals("/0/version")) {

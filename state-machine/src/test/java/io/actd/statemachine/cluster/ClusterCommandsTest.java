@@ -28,6 +28,7 @@ import io.actd.statemachine.ApplyResult;
 import io.actd.statemachine.StateMachineFixture;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -239,14 +240,20 @@ class ClusterCommandsTest {
         assertEquals(6, machine.state().appliedIndex());
     }
 
+    @Test
+    void v2EntryThatIsNotUtf8_hasNoEffect() { // spec FM-42
+        assertNull(v2("PUT", "/1/caf\u00e9", "\u00ff").outcome());
+        assertEquals(4, machine.state().appliedIndex());
+    }
+
     private ApplyResult v2(String method, String path, String value) {
         var bytes = new ByteArrayOutputStream();
         var out = CodedOutputStream.newInstance(bytes);
         try {
             out.writeUInt64(1, 12345);
             out.writeString(2, method);
-            out.writeString(3, path);
-            out.writeString(4, value);
+            out.writeByteArray(3, path.getBytes(StandardCharsets.ISO_8859_1));
+            out.writeByteArray(4, value.getBytes(StandardCharsets.ISO_8859_1));
             out.writeBool(5, false);
             out.writeString(6, "");
             out.writeUInt64(7, 0);
