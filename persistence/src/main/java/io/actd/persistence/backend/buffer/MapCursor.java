@@ -11,12 +11,16 @@ import org.jspecify.annotations.Nullable;
 final class MapCursor extends AbstractCursor {
     private final NavigableMap<byte[], byte[]> records;
     private final byte @Nullable [] to;
+    /** The highest key that the cursor has reached, or was asked to seek. */
+    private byte[] position;
+
     private Iterator<Map.Entry<byte[], byte[]>> remaining;
 
     /** Creates a cursor over {@code from <= key < to}; a null {@code to} means no upper bound. */
     MapCursor(NavigableMap<byte[], byte[]> records, byte[] from, byte @Nullable [] to) {
         this.records = records;
         this.to = to;
+        this.position = from;
         this.remaining = records.tailMap(from, true).entrySet().iterator();
     }
 
@@ -26,13 +30,14 @@ final class MapCursor extends AbstractCursor {
         if (current != null && to != null && Arrays.compareUnsigned(current.getKey(), to) >= 0) current = null;
         key = current == null ? null : current.getKey();
         value = current == null ? null : current.getValue();
+        if (key != null) position = key;
         return current != null;
     }
 
     @Override
     public void seek(byte[] target) {
-        if (key == null || Arrays.compareUnsigned(target, key) > 0) {
-            remaining = records.tailMap(target, true).entrySet().iterator();
-        }
+        if (Arrays.compareUnsigned(target, position) <= 0) return;
+        position = target;
+        remaining = records.tailMap(target, true).entrySet().iterator();
     }
 }

@@ -99,9 +99,15 @@ final class WriteBuffer {
         return null;
     }
 
-    /** Adds the cursors that together have the buffered records of a range. */
+    /**
+     * Adds the cursors that together have the buffered records of a range. One without an upper bound ends at the key
+     * that is now the last, so that it does not follow the writer.
+     */
     void addCursors(List<Backend.Cursor> cursors, Bucket bucket, byte[] from, byte @Nullable [] to) {
-        if (!bufferOf(bucket).isEmpty()) cursors.add(new MapCursor(bufferOf(bucket), from, to));
+        var buffer = bufferOf(bucket);
+        if (!buffer.isEmpty()) {
+            cursors.add(new MapCursor(buffer, from, to != null ? to : RecordCodec.successor(buffer.lastKey())));
+        }
         if (bucket == Bucket.KEY) lazy.forEach(records -> cursors.add(records.scan(from, to)));
     }
 

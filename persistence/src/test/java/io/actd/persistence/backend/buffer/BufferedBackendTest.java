@@ -62,6 +62,31 @@ final class BufferedBackendTest {
         }
     }
 
+    @Test
+    void scanWithoutUpperBound_omitsRevisionsThatAreBufferedLater() {
+        var backend = BufferedBackend.inMemory();
+        for (byte key = 1; key <= 3; key++) backend.put(Bucket.KEY, new byte[] {key}, new byte[1]);
+        try (var records = backend.scan(Bucket.KEY, new byte[0], null)) {
+            backend.put(Bucket.KEY, new byte[] {4}, new byte[1]);
+
+            int count = 0;
+            while (records.next()) count++;
+            assertEquals(3, count);
+        }
+    }
+
+    @Test
+    void seekToAnEarlierKey_doesNotMoveTheCursor() {
+        var backend = BufferedBackend.inMemory();
+        for (byte key = 1; key <= 3; key++) backend.put(Bucket.KEY, new byte[] {key}, new byte[1]);
+        try (var records = backend.scan(Bucket.KEY, new byte[] {2}, null)) {
+            records.seek(new byte[] {1});
+
+            assertTrue(records.next());
+            assertEquals(2, records.key()[0]);
+        }
+    }
+
     private static void run(long seed, Backend delegate) {
         var random = new Random(seed);
         var model = new Model();
