@@ -12,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -170,8 +169,11 @@ final class LeaseExpiryQueue {
         scheduleCheckpoint(lease, now);
     }
 
-    /** Dequeues up to {@code max} expired leases, in fair order. Each must be revoked or passed to {@link #retry}. */
-    List<TrackedLease> pollExpired(long now, int max) {
+    /**
+     * Dequeues the next expired lease in fair order, or returns null. It must be revoked or passed to {@link #retry}.
+     */
+    @Nullable
+    TrackedLease pollExpired(long now) {
         while (!order.isEmpty() && order.first().queuedAt <= now) {
             var lease = order.first();
             order.remove(lease);
@@ -179,12 +181,10 @@ final class LeaseExpiryQueue {
             if (lease.isExpired(now)) expired.add(flowOf(lease), 1, lease);
             else enqueue(lease, Math.max(lease.expiresAt, now + 1));
         }
-        var polled = new ArrayList<TrackedLease>();
-        while (polled.size() < max && !expired.isEmpty()) {
-            var lease = Objects.requireNonNull(expired.poll());
-            if (leases.get(lease.id) == lease) polled.add(lease);
+        for (var lease = expired.poll(); lease != null; lease = expired.poll()) {
+            if (leases.get(lease.id) == lease) return lease;
         }
-        return polled;
+        return null;
     }
 
     /**

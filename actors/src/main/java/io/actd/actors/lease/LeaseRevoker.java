@@ -50,9 +50,8 @@ final class LeaseRevoker {
         int limit = Math.clamp(leases.backlog() / BACKLOG_PER_REVOCATION, USUAL_IN_FLIGHT, MAX_IN_FLIGHT);
         // After a new promotion, the ID belongs to another object.
         while (inFlight < limit && (large == null || leases.find(large.id) != large)) {
-            var expired = leases.pollExpired(leadership.nowMillis(), 1);
-            if (expired.isEmpty()) return;
-            var lease = expired.getFirst();
+            var lease = leases.pollExpired(leadership.nowMillis());
+            if (lease == null) return;
             if (member.state().keepsAlive(lease.id)) {
                 leases.renew(lease, leadership.nowMillis());
                 leases.retry(lease, lease.expiresAt);

@@ -3,6 +3,7 @@ package io.actd.actors.lease;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +55,7 @@ class LeaseExpiryQueueTest {
             expiries.forEach((lease, end) -> {
                 if (end <= at) due.add(lease);
             });
-            var taken = queue.pollExpired(now, Integer.MAX_VALUE);
+            var taken = pollAll(queue, now);
             assertEquals(
                     due.stream().sorted().toList(),
                     taken.stream().map(l -> l.id).sorted().toList());
@@ -71,7 +73,7 @@ class LeaseExpiryQueueTest {
                 .mapToObj(id -> new LeaseInfo(id, 10, 0, 0, 0))
                 .toList();
         var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
-        assertEquals(999, queue.pollExpired(11_001, 10_000).size());
+        assertEquals(999, pollAll(queue, 11_001).size());
     }
 
     @Test
@@ -81,11 +83,11 @@ class LeaseExpiryQueueTest {
                 .mapToObj(id -> new LeaseInfo(id, 10, 0, 0, 0))
                 .toList();
         var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
-        assertEquals(0, queue.pollExpired(11_000, count).size());
+        assertEquals(0, pollAll(queue, 11_000).size());
         long now = 11_000;
         for (int expired = 0; expired < count; ) {
             now += 1000;
-            int second = queue.pollExpired(now, count).size();
+            int second = pollAll(queue, now).size();
             assertTrue(second <= 752, second + " in one second");
             expired += second;
         }
@@ -102,7 +104,7 @@ class LeaseExpiryQueueTest {
         assertEquals(10, queue.all().size());
         long later = 1_000_000;
         assertEquals(10, queue.pollCheckpoints(later, 1000).size());
-        assertEquals(10, queue.pollExpired(Long.MAX_VALUE, 1000).size());
+        assertEquals(10, pollAll(queue, Long.MAX_VALUE).size());
     }
 
     @Test
@@ -144,10 +146,10 @@ class LeaseExpiryQueueTest {
         queue.grant(1, 10, 0, 0);
         var lease = queue.find(1);
         for (long now = 0; now < 100_000 && lease != null; now += 10) {
-            assertEquals(0, queue.pollExpired(now, 10).size());
+            assertEquals(0, pollAll(queue, now).size());
             queue.renew(lease, now);
         }
-        assertEquals(1, queue.pollExpired(200_000, 10).size());
+        assertEquals(1, pollAll(queue, 200_000).size());
     }
 
     @Test
@@ -158,17 +160,24 @@ class LeaseExpiryQueueTest {
         var queue = LeaseExpiryQueue.forNewLeader(infos, info -> 10_000, 0, 1000, CHECKPOINT_MILLIS);
         var last = Objects.requireNonNull(queue.find(10_000));
         queue.renew(last, 3000);
-        assertFalse(queue.pollExpired(13_000, 10_000).contains(last));
-        assertTrue(queue.pollExpired(13_001, 10_000).contains(last));
+        assertFalse(pollAll(queue, 13_000).contains(last));
+        assertTrue(pollAll(queue, 13_001).contains(last));
     }
 
     @Test
     void grantedAgainWhileAwaitingRevocation_isNotReturned() {
         var queue = new LeaseExpiryQueue(CHECKPOINT_MILLIS);
         queue.grant(1, 1, 0, 0);
-        queue.pollExpired(2000, 0);
+        queue.grant(2, 1, 0, 0);
+        assertEquals(1, Objects.requireNonNull(queue.pollExpired(2000)).id);
         assertEquals(1, queue.backlog());
-        queue.grant(1, 1, 0, 2000);
-        assertEquals(List.of(), queue.pollExpired(2000, 1));
+        queue.grant(2, 1, 0, 2000);
+        assertNull(queue.pollExpired(2000));
+    }
+
+    private static List<TrackedLease> pollAll(LeaseExpiryQueue queue, long now) {
+        return Stream.generate(() -> queue.pollExpired(now))
+                .takeWhile(Objects::nonNull)
+                .toList();
     }
 }
