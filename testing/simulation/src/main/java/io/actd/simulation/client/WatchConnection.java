@@ -109,8 +109,15 @@ final class WatchConnection {
                 && Stream.of(EtcdError.MEMBER_CUT_OFF, EtcdError.MEMBER_BEHIND, EtcdError.INSTALLING_SNAPSHOT)
                         .anyMatch(sentAway::is);
         if (learner || damaged || refused || host.mayHaveFailedOnDisk(error.toString())) return;
+        expectExit(serving, error);
+    }
+
+    /** A member waits for its actors before it exits, so it gets more time while one of them hangs. */
+    private void expectExit(VirtualProcess serving, Throwable error) {
         client.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
-            if (serving.isAlive() && !serving.isPaused()) {
+            if (serving.isAlive() && serving.hasHungActor()) {
+                expectExit(serving, error);
+            } else if (serving.isAlive() && !serving.isPaused()) {
                 onViolation.accept(
                         "WATCH_STAYS_OPEN " + host.name() + " keeps running after it failed a stream: " + error);
             }

@@ -102,6 +102,11 @@ public final class VirtualProcess {
         };
     }
 
+    /** Returns whether a {@link #hang} is in effect. */
+    public boolean hasHungActor() {
+        return !hungActors.isEmpty();
+    }
+
     /**
      * Lets the process run only in the first 3 % of each period, until the returned action runs. Of overlapping calls,
      * the last applies.
