@@ -32,6 +32,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A hub with a real in-memory store. The calling thread acts as the applier: it writes and publishes before it returns,
@@ -61,6 +62,10 @@ final class WatchFixture implements AutoCloseable {
     final WatchActivity activity = new WatchActivity();
     final MvccStore store;
     final ActorRef<WatchHub.Command> hub;
+    /** The events of the latest write; null if it changed nothing. */
+    @Nullable
+    RevisionEvents lastWrite;
+
     private final List<RevisionEvents> unpublished = new ArrayList<>();
     private final BufferedBackend backend;
     private boolean publishing = true;
@@ -141,11 +146,10 @@ final class WatchFixture implements AutoCloseable {
     long write(Consumer<WriteTxn> changes) {
         var txn = store.write();
         changes.accept(txn);
-        var events = List.copyOf(txn.events());
-        long revision = txn.commit();
-        if (txn.hasChanges()) unpublished.add(new RevisionEvents(revision, events));
+        lastWrite = txn.commitWithEvents();
+        if (lastWrite != null) unpublished.add(lastWrite);
         if (publishing) publish();
-        return revision;
+        return store.revision();
     }
 
     /** Like {@link #write}, but publishes only the revision number, as for a large write. */

@@ -7,8 +7,8 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
-import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
@@ -83,20 +83,18 @@ class WatchGuaranteesTest {
         }
 
         private void write() {
-            long before = fixture.store.revision();
-            var events = new ArrayList<Event>();
+            var keys = new HashSet<ByteString>();
             fixture.write(txn -> {
                 int changes = 1 + random.nextInt(3);
                 for (int i = 0; i < changes; i++) {
                     var key = key();
                     // Each key at most once in a revision, as the API requires of a txn (spec TX-4).
-                    if (txn.events().stream().anyMatch(e -> e.getKv().getKey().equals(key))) continue;
+                    if (!keys.add(key)) continue;
                     if (random.nextInt(3) == 0) txn.delete(KeyRange.of(key, ByteString.EMPTY));
                     else txn.put(key, WatchFixture.bytes("v" + random.nextInt(1000)), 0);
                 }
-                events.addAll(txn.events());
             });
-            if (fixture.store.revision() > before) writes.add(fixture.store.revision(), events);
+            if (fixture.lastWrite != null) writes.add(fixture.lastWrite.revision(), fixture.lastWrite.events());
         }
 
         private void compact() {

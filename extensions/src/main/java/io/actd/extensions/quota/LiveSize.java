@@ -21,7 +21,7 @@ record LiveSize(long keys, long bytes) {
     }
 
     static LiveSize of(@Nullable KeyHistory history) {
-        return history != null && history.isLive() ? ofKey(history.liveBytes()) : ZERO;
+        return history != null && history.isLive() ? ofKey(history.liveBytes) : ZERO;
     }
 
     /** Passes the size of each live key of a range to {@code action}, in ascending order. */

@@ -125,7 +125,7 @@ final class UsageScan {
     private Tally tally(byte[] key, KeyHistory history) {
         var tally = new Tally(key);
         tally.keys = history.isLive() ? 1 : 0;
-        tally.liveBytes = history.liveBytes();
+        tally.liveBytes = history.liveBytes;
         tally.writes = history.size() - 1L - history.find(window.afterRevision());
         int end = history.isLive() ? history.size() - 1 : history.size();
         for (int at = history.firstKept(compactedRevision); at < end; at++) {

@@ -212,14 +212,6 @@ public final class WriteTxn {
         return nextSub++;
     }
 
-    /**
-     * Returns the changes so far, in sub revision order. Empty if they exceed about 2 MiB, in which case they must be
-     * read from the history.
-     */
-    public List<Event> events() {
-        return events;
-    }
-
     /** Publishes the changes and returns the store's revision, which is incremented only if anything changed. */
     public long commit() {
         checkOpen();
@@ -230,7 +222,10 @@ public final class WriteTxn {
         return ownRevision();
     }
 
-    /** Commits, and returns the events, or null if nothing has changed. */
+    /**
+     * Commits, and returns the events in sub revision order, or null if nothing has changed. They are empty if they
+     * exceed about 2 MiB, in which case they must be read from the history.
+     */
     public @Nullable RevisionEvents commitWithEvents() {
         long revision = commit();
         return hasChanges() ? new RevisionEvents(revision, events) : null;

@@ -83,8 +83,7 @@ final class LargeWriteTest {
         var txn = store.write();
         assertTrue(txn.delete(ALL, key -> assertTrue(backend.bufferedBytes() < 3 << 20)) > 0);
         assertTrue(backend.bufferedBytes() < 3 << 20);
-        assertEquals(0, txn.events().size());
-        txn.commit();
+        assertEquals(0, Objects.requireNonNull(txn.commitWithEvents()).events().size());
     }
 
     private static ByteString key(int number, int padding) {

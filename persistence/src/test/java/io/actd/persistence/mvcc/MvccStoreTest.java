@@ -211,8 +211,9 @@ final class MvccStoreTest {
         assertEquals(2, txn.delete(all()));
         assertNull(txn.get(key("a")));
         assertEquals(List.of("a"), keys(RangeResult.read(member.store, all(), 0, 0)));
-        assertEquals(3, txn.events().size());
-        assertEquals(3, txn.commit());
+        var committed = Objects.requireNonNull(txn.commitWithEvents());
+        assertEquals(3, committed.events().size());
+        assertEquals(3, committed.revision());
         try (var read = member.store.reader().read(2)) { // spec TX-9
             assertEquals(1, read.range(all(), before, false).count());
             assertEquals(2, read.range(all(), between, false).count());

@@ -372,7 +372,7 @@ public final class IndexCheckpoint {
                         main,
                         sub,
                         history.recordBytes(at),
-                        history.liveBytes(),
+                        history.liveBytes,
                         history.createRevision,
                         history.version,
                         history.lease);

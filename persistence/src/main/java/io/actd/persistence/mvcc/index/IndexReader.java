@@ -36,7 +36,7 @@ public final class IndexReader {
     /** Returns the length of a key plus that of its value in the latest index, or 0 if the key is absent. */
     public int liveBytes(ByteString key) {
         var history = historyOf(key);
-        return history == null ? 0 : history.liveBytes();
+        return history == null ? 0 : history.liveBytes;
     }
 
     /** Returns the mod revision of a key as of a revision, or 0 if the key is absent. */

@@ -50,7 +50,8 @@ public final class KeyHistory {
     private final long[] changes;
     private final int size;
 
-    final int liveBytes;
+    /** The length of the key plus that of its newest value, or 0 if the newest change is a tombstone. */
+    public final int liveBytes;
 
     // These describe the newest key-value, and are 0 if the newest change is a tombstone.
     public final long createRevision;
@@ -163,11 +164,6 @@ public final class KeyHistory {
         return 72 + Long.BYTES * (changes.length + 2L * CHUNK * chunks.length);
     }
 
-    /** Returns the length of the key plus that of its newest value, or 0 if the newest change is a tombstone. */
-    public int liveBytes() {
-        return liveBytes;
-    }
-
     private static long putWord(int sub, int recordBytes) {
         return (long) recordBytes << 32 | (long) sub << 1;
     }
@@ -204,7 +200,7 @@ public final class KeyHistory {
         putVarint(out, recordBytes(0));
         putVarint(out, version << 1 | (lease == 0 ? 0 : 1));
         putVarint(out, isLive() ? main(0) - createRevision : main(1) - main(0));
-        putVarint(out, isLive() ? recordBytes(0) - liveBytes() : sub(1));
+        putVarint(out, isLive() ? recordBytes(0) - liveBytes : sub(1));
         if (lease != 0) putVarint(out, lease);
     }
 

@@ -158,7 +158,7 @@ class KeyIndexTest {
                     revision,
                     3,
                     now.recordBytes(now.size() - 1),
-                    now.liveBytes(),
+                    now.liveBytes,
                     now.createRevision,
                     now.version,
                     0));
