@@ -20,6 +20,8 @@ public record TlsErrors(String caOption, String identityOption) {
     /** Returns why a server's handshake has failed, for its log. */
     public static String reason(Throwable failure) {
         if (isClosedByPeer(failure)) return ABORTED;
+        // Netty's message for plaintext contains all received bytes, which may include a password.
+        if (isPlaintext(failure)) return "first record does not look like a TLS handshake";
         var text = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         // The JDK wraps the unencrypted alert with which OpenSSL rejects a certificate in TLS 1.3.
         return text.endsWith("Unexpected exception") && failure.getCause() != null ? reason(failure.getCause()) : text;
@@ -32,8 +34,7 @@ public record TlsErrors(String caOption, String identityOption) {
         String explanation = null;
         for (var cause = failure; cause != null; cause = cause.getCause()) {
             var text = String.valueOf(cause.getMessage());
-            // By name, because each client has its own shaded Netty.
-            if (cause.getClass().getName().endsWith(".NotSslRecordException")) {
+            if (isPlaintext(cause)) {
                 explanation = "the server does not use TLS: use http://";
             } else if (cause instanceof CertificateExpiredException
                     || cause instanceof CertificateNotYetValidException) {
@@ -46,6 +47,12 @@ public record TlsErrors(String caOption, String identityOption) {
             }
         }
         return Optional.ofNullable(explanation);
+    }
+
+    /** Returns whether the other side has sent something else than TLS. */
+    public static boolean isPlaintext(Throwable cause) {
+        // By name, because each client has its own shaded Netty.
+        return cause.getClass().getName().endsWith(".NotSslRecordException");
     }
 
     /** Returns whether the failure says only that the other side closed or reset the connection. */

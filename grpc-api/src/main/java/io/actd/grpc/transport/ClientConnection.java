@@ -15,7 +15,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -212,14 +211,10 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     void onHandshakeFailure(Throwable cause) {
-        // Netty's message for plaintext contains all received bytes, which may include a password.
-        var reason = cause instanceof NotSslRecordException
-                ? "first record does not look like a TLS handshake"
-                : TlsErrors.reason(cause);
         if (!port.handshakeWarnings.tryAcquire()) return;
         log.atWarn()
                 .addKeyValue("remote-addr", client)
-                .addKeyValue("error", reason)
+                .addKeyValue("error", TlsErrors.reason(cause))
                 .log("rejected connection on client endpoint");
     }
 

@@ -1,5 +1,6 @@
 package io.actd.node.tls;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -17,6 +18,7 @@ import io.actd.testkit.Ports;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -35,11 +37,14 @@ class AbortedHandshakeTest {
     /** The unencrypted alert unknown_ca, as OpenSSL sends it. */
     private static final byte[] UNKNOWN_CA = {21, 3, 3, 0, 2, 2, 48};
 
+    private static final byte[] HTTP_REQUEST = "GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII);
+
     enum Abort {
         CLOSE_BEFORE_HELLO,
         CLOSE,
         RESET,
-        ALERT
+        ALERT,
+        PLAINTEXT
     }
 
     private final BlockingQueue<ILoggingEvent> events = new LinkedBlockingQueue<>();
@@ -94,7 +99,9 @@ class AbortedHandshakeTest {
         while (!text(event).contains(address)) event = events.take();
         var line = text(event);
         assertTrue(line.startsWith(message), line);
-        assertEquals(abort != Abort.ALERT, line.contains(TlsErrors.ABORTED), line);
+        assertEquals(abort != Abort.ALERT && abort != Abort.PLAINTEXT, line.contains(TlsErrors.ABORTED), line);
+        assertEquals(abort == Abort.PLAINTEXT, line.contains("does not look like a TLS handshake"), line);
+        assertFalse(line.contains(HexFormat.of().formatHex(HTTP_REQUEST)), line);
         assertFalse(line.contains("Unexpected exception") || line.contains("null"), line);
         assertNull(event.getThrowableProxy());
     }
@@ -106,7 +113,7 @@ class AbortedHandshakeTest {
     /** Returns the local address of the connection. */
     private static String connectAndAbort(Abort abort, int port) throws Exception {
         try (var socket = new Socket("127.0.0.1", port)) {
-            if (abort != Abort.CLOSE_BEFORE_HELLO) {
+            if (abort != Abort.CLOSE_BEFORE_HELLO && abort != Abort.PLAINTEXT) {
                 var engine = SSLContext.getDefault().createSSLEngine();
                 engine.setUseClientMode(true);
                 var hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
@@ -118,6 +125,7 @@ class AbortedHandshakeTest {
                 case CLOSE_BEFORE_HELLO, CLOSE -> socket.shutdownOutput();
                 case RESET -> socket.setSoLinger(true, 0);
                 case ALERT -> socket.getOutputStream().write(UNKNOWN_CA);
+                case PLAINTEXT -> socket.getOutputStream().write(HTTP_REQUEST);
             }
             if (abort != Abort.RESET) socket.getInputStream().readAllBytes();
             return socket.getLocalSocketAddress().toString();

@@ -78,6 +78,7 @@ final class PeerIo implements AutoCloseable {
     /** Returns an error's text for the log, truncated because it may quote untrusted input. */
     static String describe(Throwable error) {
         var root = Throwables.getRootCause(error);
+        if (TlsErrors.isPlaintext(root)) return TlsErrors.reason(root);
         var text =
                 switch (root) {
                     case TimeoutException e -> "timed out";
