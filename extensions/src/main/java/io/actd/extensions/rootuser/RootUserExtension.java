@@ -47,7 +47,7 @@ public final class RootUserExtension implements Extension, CallListener {
 
     @Override
     public void validate(Flags flags) {
-        flags.optional(FLAG).ifPresent(RootUserExtension::readPassword);
+        if (flags.isSet(FLAG)) readPassword(flags.text(FLAG));
     }
 
     @Override
@@ -70,6 +70,7 @@ public final class RootUserExtension implements Extension, CallListener {
     }
 
     private static String readPassword(String file) {
+        checkArgument(!file.isEmpty(), "--%s is empty: name a file, or omit the flag", FLAG);
         try {
             var password = CharMatcher.anyOf("\r\n").trimTrailingFrom(Files.readString(Path.of(file)));
             checkArgument(!password.isEmpty(), "--%s names an empty file", FLAG);

@@ -63,9 +63,19 @@ class RootUserExtensionTest {
         assertTrue(failure.getMessage().contains("empty file"), failure::getMessage);
     }
 
+    @Test
+    void emptyFlag_failsTheStart() {
+        var failure = assertThrows(IllegalArgumentException.class, () -> startWithFile(""));
+        assertTrue(failure.getMessage().contains("is empty"), failure::getMessage);
+    }
+
     private TestServer start(String password) throws Exception {
-        var file = Files.writeString(dir.resolve("password"), password);
-        var flags = Map.of("root-password-file", file.toString());
+        return startWithFile(
+                Files.writeString(dir.resolve("password"), password).toString());
+    }
+
+    private TestServer startWithFile(String file) throws Exception {
+        var flags = Map.of("root-password-file", file);
         return ExtensionServer.start(dir, new TestServer.Options(), flags, new RootUserExtension());
     }
 
