@@ -1,9 +1,8 @@
-# Sets the number of voters to $1, and waits until none of the members that the other arguments name has a vote.
+# Sets the number of voters to $1, and waits until none of the members that $REMOVED_PODS names has a vote.
 set -eu
 wanted=$1
-shift
-leaving=$*
-# No pod could join under a drained name when the cluster grows again.
+leaving=$REMOVED_PODS
+# After a failure, Helm keeps the pods, so they must be able to join again.
 trap 'for name in $leaving; do actdctl cluster drain --cancel "$name" || true; done' EXIT
 trap 'exit 1' TERM
 
@@ -23,3 +22,5 @@ while await_voters && voter=$(leaving_voter); do
     actdctl cluster drain "$voter" &
     wait $! # unlike the command, this ends at a signal
 done
+# A pod that joined again now could get its vote back. setup.sh cancels the drains after Helm has removed the pods.
+trap - EXIT

@@ -1,3 +1,12 @@
+{{- /* The names of the pods that this upgrade removes, separated by spaces. */}}
+{{- define "actd.removedPods" -}}
+{{- $name := include "actd.fullname" . }}
+{{- $pods := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
+{{- $names := list }}
+{{- range untilStep (int .Values.replicaCount) $pods 1 }}{{ $names = printf "%s-%d" $name . | append $names }}{{ end }}
+{{- join " " $names }}
+{{- end }}
+
 {{- /* Takes (list $ SCRIPT ARGUMENTS). */}}
 {{- define "actd.setupPod" -}}
 {{- $script := index . 1 }}
@@ -15,6 +24,9 @@
         {{- include "actd.clientEnv" (list . (include "actd.serviceUrl" .)) | nindent 8 }}
         - {name: ETCDCTL_DIAL_TIMEOUT, value: 2m}
         - {name: ETCDCTL_COMMAND_TIMEOUT, value: 30s}
+        {{- with include "actd.removedPods" . }}
+        - {name: REMOVED_PODS, value: {{ quote . }}}
+        {{- end }}
         {{- with .Values.setup.env }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- with .Values.setup.envFrom }}
       envFrom: {{- toYaml . | nindent 8 }}
@@ -44,17 +56,14 @@ spec:
   # Giving up would leave a cluster that starts late with its old settings.
   backoffLimit: 2147483647
   template: {{- $pod | nindent 4 }}
-{{- $name := include "actd.fullname" . }}
-{{- $pods := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
-{{- if lt (int .Values.replicaCount) $pods }}
+{{- if include "actd.removedPods" . }}
 {{- $arguments := list (toString .Values.membership.voters) }}
-{{- range untilStep (int .Values.replicaCount) $pods 1 }}{{ $arguments = printf "%s-%d" $name . | append $arguments }}{{ end }}
 ---
 # No pod may have a vote when it is removed. If this hook fails, Helm stops no pod.
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}-move-votes
+  name: {{ include "actd.fullname" . }}-move-votes
   {{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
   {{- include "actd.metadata" (list . "setup" (dict "annotations" $hook)) | nindent 2 }}
   {{- include "actd.jobOwner" . | nindent 2 }}

@@ -253,7 +253,10 @@ class HelmChartIT {
         assertFalse(enough.contains("helm.sh/hook"), enough);
         var fewer = output(release.tryUpgrade("--dry-run=server", "--set=replicaCount=3,membership.voters=3"));
         assertContains("helm.sh/hook: pre-upgrade", fewer);
-        assertContains("args: - \"3\" - actd-3 - actd-4 - actd-5 - actd-6 env:", fewer.replaceAll("\\s+", " "));
+        assertContains("args: - \"3\" env:", fewer.replaceAll("\\s+", " "));
+        var removedPods = "{name: REMOVED_PODS, value: \"actd-3 actd-4 actd-5 actd-6\"}";
+        long jobs = fewer.lines().filter(line -> line.contains(removedPods)).count();
+        assertEquals(2, jobs, "the hook drains the pods, and the setup Job cancels that");
     }
 
     @Test
