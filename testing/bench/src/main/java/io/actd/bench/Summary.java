@@ -24,12 +24,8 @@ final class Summary {
             ordinary("cold: p99, ms", StartBenchmark.ORDINARY_LOAD, "p99 ms"),
             ordinary("warm: CPU per request, µs", StartBenchmark.WARM_ORDINARY_LOAD, Comparison.CPU),
             ordinary("warm: p99, ms", StartBenchmark.WARM_ORDINARY_LOAD, "p99 ms"),
-            new Source(
-                    "Kubernetes, first 10 s: CPU per update, µs",
-                    RESULTS,
-                    "kubernetes-1-first",
-                    "update",
-                    Comparison.CPU),
+            coldKubernetes("CPU per update, µs", "update", Comparison.CPU),
+            coldKubernetes("p99 of watch events, ms", "watch event with prev_kv", "p99 ms"),
             kubernetes("CPU per update, µs", "update", Comparison.CPU),
             kubernetes("p99 of updates, ms", "update", "p99 ms"),
             kubernetes("CPU per page of a list, µs", "list in pages", Comparison.CPU),
@@ -46,6 +42,10 @@ final class Summary {
 
     private static Source ordinary(String title, String row, String column) {
         return new Source("240 requests/s on three members, " + title, RESULTS, "start-puts", row, column);
+    }
+
+    private static Source coldKubernetes(String title, String row, String column) {
+        return new Source("Kubernetes, first 10 s: " + title, RESULTS, "kubernetes-1-first", row, column);
     }
 
     private static Source kubernetes(String title, String row, String column) {
