@@ -118,8 +118,9 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--failures",
             description = "measure instead what clients notice of the faults of one member (needs root, Go, nft"
-                    + " and loop devices). --only selects from silent, cut-off, slow, hanging-disk,"
-                    + " full-disk, stopped, killed and damaged-store, each with -leader or -follower")
+                    + " and loop devices). --only selects from silent, cut-off, send-only, receive-only, slow,"
+                    + " hanging-disk, full-disk, stopped, killed and damaged-store, each with -leader or -follower,"
+                    + " and flapping-follower")
     private boolean failures;
 
     @Option(

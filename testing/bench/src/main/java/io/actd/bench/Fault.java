@@ -12,6 +12,9 @@ record Fault(Kind kind, boolean onLeader) {
     enum Kind {
         SILENT,
         CUT_OFF,
+        SEND_ONLY,
+        RECEIVE_ONLY,
+        FLAPPING,
         SLOW,
         HANGING_DISK,
         FULL_DISK,
@@ -20,10 +23,14 @@ record Fault(Kind kind, boolean onLeader) {
         DAMAGED_STORE
     }
 
-    /** The faults whose names contain a match, each first on a follower and then on the leader. */
+    /**
+     * The faults whose names contain a match, each first on a follower and then on the leader. Only a follower flaps,
+     * because a leader would soon become one.
+     */
     static List<Fault> select(Pattern only) {
         return Arrays.stream(Kind.values())
                 .flatMap(kind -> Stream.of(new Fault(kind, false), new Fault(kind, true)))
+                .filter(fault -> !(fault.kind == Kind.FLAPPING && fault.onLeader))
                 .filter(fault -> only.matcher(fault.name()).find())
                 .toList();
     }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +29,12 @@ final class FaultCluster implements Closeable {
     static final List<Integer> MEMBERS = List.of(0, 1, 2);
 
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
+
+    /** The direction of a packet, as the faulty member sees it. */
+    enum Direction {
+        INBOUND,
+        OUTBOUND
+    }
 
     final ServerUnderTest server;
     private final Closer resources = Closer.create();
@@ -41,7 +48,7 @@ final class FaultCluster implements Closeable {
     void start(String launcher, List<String> flags) throws IOException, InterruptedException {
         Commands.run(
                 "nft",
-                "add table ip faults; flush table ip faults;"
+                "add table ip faults; flush table ip faults; add counter ip faults dropped;"
                         + " add chain ip faults out { type filter hook output priority 0; };"
                         + " add chain ip faults in { type filter hook input priority 0; }");
         var peerPorts =
@@ -62,11 +69,37 @@ final class FaultCluster implements Closeable {
 
     /** Drops the packets of the member's connections to and from its peers, until the result is closed. */
     Closeable cutOff(int member) throws IOException {
-        for (var match :
-                List.of("ct mark " + port(member), "tcp dport " + peerPort(member), "tcp sport " + peerPort(member))) {
-            Commands.run("nft", "add rule ip faults in " + match + " drop");
-        }
+        return drop(Arrays.stream(Direction.values()).flatMap(direction -> peerPackets(member, direction)));
+    }
+
+    /**
+     * Drops the data between the member and its peers in one direction, until the result is closed. The last segment of
+     * each write has the flag PSH. Bare acknowledgements pass, because without them TCP would stall the other direction
+     * too.
+     */
+    Closeable dropData(int member, Direction direction) throws IOException {
+        return drop(peerPackets(member, direction).map(match -> match + " tcp flags psh"));
+    }
+
+    /** The firewall's matches for the connections that the member has opened, and for those that it has accepted. */
+    private Stream<String> peerPackets(int member, Direction direction) {
+        var opened = "ct mark " + port(member);
+        return switch (direction) {
+            case INBOUND -> Stream.of(opened + " ct direction reply", "tcp dport " + peerPort(member));
+            case OUTBOUND -> Stream.of(opened + " ct direction original", "tcp sport " + peerPort(member));
+        };
+    }
+
+    private static Closeable drop(Stream<String> matches) throws IOException {
+        var rules = matches.map(match -> "add rule ip faults in " + match + " counter name dropped drop");
+        Commands.run("nft", "reset counter ip faults dropped");
+        Commands.run("nft", rules.collect(Collectors.joining(";")));
         return () -> Commands.run("nft", "flush chain ip faults in");
+    }
+
+    /** Whether the latest partition has dropped a packet. */
+    boolean hasDroppedPackets() throws IOException {
+        return !Commands.run("nft", "list counter ip faults dropped").contains("packets 0 ");
     }
 
     static int next(int member) {

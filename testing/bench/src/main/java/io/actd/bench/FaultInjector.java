@@ -1,18 +1,23 @@
 package io.actd.bench;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.actd.protocol.api.DefragmentRequest;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.testkit.ExternalMember;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Injects a fault into one member, in the same way for actd and etcd. */
@@ -20,6 +25,8 @@ record FaultInjector(FaultCluster cluster, int member, Fault.Kind kind) {
     private static final String THROTTLE = "while kill -STOP $0; do sleep 0.27; kill -CONT $0; sleep 0.03; done";
     private static final Pattern DAMAGE_IN_LOG = Pattern.compile("(?i)corrupt|damage");
     private static final int BLOCK_BYTES = 4096;
+    private static final Duration FLAP_PERIOD = Duration.ofMillis(2500);
+    private static final Duration FLAP_OUTAGE = Duration.ofMillis(1500);
 
     /** A fault that lasts until it is closed. Just before that, {@code isEffective} says whether it has worked. */
     record Injected(Callable<Boolean> isEffective, Closeable end) implements Closeable {
@@ -45,6 +52,9 @@ record FaultInjector(FaultCluster cluster, int member, Fault.Kind kind) {
                 yield new Injected(process::isPaused, process::resume);
             }
             case CUT_OFF -> cutOff();
+            case SEND_ONLY -> dropData(FaultCluster.Direction.INBOUND);
+            case RECEIVE_ONLY -> dropData(FaultCluster.Direction.OUTBOUND);
+            case FLAPPING -> flap();
             case SLOW -> throttle(process);
             case HANGING_DISK -> freezeDisk();
             case FULL_DISK -> fillDisk();
@@ -61,6 +71,28 @@ record FaultInjector(FaultCluster cluster, int member, Fault.Kind kind) {
 
     private Injected cutOff() throws IOException {
         return new Injected(() -> cluster.status(member).getLeader() == 0, cluster.cutOff(member));
+    }
+
+    private Injected dropData(FaultCluster.Direction direction) throws IOException {
+        return new Injected(cluster::hasDroppedPackets, cluster.dropData(member, direction));
+    }
+
+    /** Closing the scheduler waits for the end of a running outage. */
+    private Injected flap() {
+        var scheduler = Executors.newSingleThreadScheduledExecutor();
+        var outages =
+                scheduler.scheduleAtFixedRate(this::cutOffBriefly, 0, FLAP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        return new Injected(() -> !outages.isDone() && cluster.hasDroppedPackets(), scheduler::close);
+    }
+
+    private void cutOffBriefly() {
+        try {
+            var partition = cluster.cutOff(member);
+            Uninterruptibles.sleepUninterruptibly(FLAP_OUTAGE);
+            partition.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Injected throttle(ExternalMember process) throws IOException {
