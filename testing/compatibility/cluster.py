@@ -1,5 +1,6 @@
 """A cluster of actd or etcd members on loopback."""
 
+import base64
 import json
 import shutil
 import signal
@@ -71,9 +72,9 @@ class Cluster:
         except OSError:
             return False
 
-    def request(self, i, path, message=None):
+    def request(self, i, path, message=None, **headers):
         data = None if message is None else json.dumps(message).encode()
-        with urllib.request.urlopen(self.plain[i] + path, data, timeout=10) as response:
+        with urllib.request.urlopen(urllib.request.Request(self.plain[i] + path, data, headers), timeout=10) as response:
             return response.read().decode()
 
     def enable_auth(self):
@@ -82,11 +83,21 @@ class Cluster:
         self.request(0, "/v3/auth/user/grant", {"user": "root", "role": "root"})
         self.request(0, "/v3/auth/enable", {})
 
-    def restart(self):
+    def restart(self, leader_signal):
         is_leader = ["\netcd_server_is_leader 1" in self.request(i, "/metrics") for i in range(len(self.plain))]
         for i in sorted(range(len(is_leader)), key=lambda i: not is_leader[i]):
-            terminate(self.processes[i], signal.SIGKILL if is_leader[i] else signal.SIGTERM)
+            terminate(self.processes[i], leader_signal if is_leader[i] else signal.SIGTERM)
             self.start([i])
+
+    def compact(self):
+        headers = {}
+        if self.tls:
+            login = self.request(0, "/v3/auth/authenticate", {"name": "root", "password": PASSWORD})
+            headers["Authorization"] = json.loads(login)["token"]
+        for _ in range(2):  # so that the revision after a watch's last event is compacted too
+            put = json.loads(self.request(0, "/v3/kv/put", {"key": base64.b64encode(b"unwatched").decode()}, **headers))
+        self.request(0, "/v3/kv/compaction", {"revision": put["header"]["revision"], "physical": True}, **headers)
+        time.sleep(2)  # A watch should get no response now, so there is no condition to wait for.
 
     def stop(self):
         for process in filter(None, self.processes):
@@ -102,12 +113,12 @@ def free_ports(count):
 
 
 def create_certificates(directory):
-    """Writes ca.crt, member.{crt,key} and client.{crt,key}, world-readable because some programs run as another user."""
+    """Writes ca.crt and {member,client,tenant}.{crt,key}, world-readable because some programs run as another user."""
     new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"]
     run(*new, "-subj", "/CN=works-with", "-keyout", "ca.key", "-out", "ca.crt", cwd=directory)
-    for name in ("member", "client"):
-        # No CommonName: with authentication on, etcd's JSON gateway rejects client certificates that have one.
-        run(*new, "-subj", f"/O={name}", "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost",
+    # With authentication on, a CommonName names a user, and etcd's JSON gateway rejects client certificates that have one.
+    for name, attribute in {"member": "O", "client": "O", "tenant": "CN"}.items():
+        run(*new, "-subj", f"/{attribute}={name}", "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost",
             "-addext", "basicConstraints=critical,CA:FALSE", "-CA", "ca.crt", "-CAkey", "ca.key",
             "-keyout", f"{name}.key", "-out", f"{name}.crt", cwd=directory)  # fmt: skip
         (directory / f"{name}.key").chmod(0o644)

@@ -38,16 +38,19 @@ def install(source, directory):
     """Installs the packages of the source's "needs:" lines into the directory; returns the command that runs the program."""
     needs = [line.split() for line in re.findall(r"needs: (.+)", source.read_text())]
     copy = shutil.copy(source, directory)
+    with_harness = [f"PYTHONPATH={source.parents[2]}", sys.executable, "-u", source]
     match source.suffix:
         case ".sh":
             return ["sh", source]
+        case ".py" if not needs:
+            return ["env", *with_harness]
         case ".py" if needs[0][0].startswith(("conda-forge::", KUBERNETES)):
             if needs[0][0].startswith(KUBERNETES):
                 build_kubernetes(*needs[0][0].split("@"), directory)
             elif not (directory / "env/bin").exists():
                 run("micromamba", "create", "--yes", "--prefix", directory / "env", "--channel", "conda-forge", *needs[0])
             path = f"PATH={directory}/env/bin:{os.environ['PATH']}"
-            return ["env", path, f"PYTHONPATH={source.parents[2]}", sys.executable, "-u", source]
+            return ["env", path, *with_harness]
         case ".py" if needs[0][0].startswith("debian::"):
             unpack_debian(needs[0], directory)
             usr = directory / "root/usr"
@@ -61,7 +64,7 @@ def install(source, directory):
             if not (directory / "go.mod").exists():
                 run("go", "mod", "init", "program", cwd=directory)
             run("go", "get", *needs[0], cwd=directory)
-            run("go", "build", "-o", "program", copy, cwd=directory)
+            run("go", "build", "-o", "program", copy, shutil.copy(source.parents[1] / "harness.go", directory), cwd=directory)
             return [directory / "program"]
         case ".mjs":
             run("npm", "install", "--silent", *needs[0], cwd=directory)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
@@ -24,14 +23,8 @@ import (
 func main() {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	defer cancel()
-	urls := strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")
-	secure := clientv3.SecureConfig{Cert: os.Getenv("ETCDCTL_CERT"), Key: os.Getenv("ETCDCTL_KEY"), Cacert: os.Getenv("ETCDCTL_CACERT")}
-	// A session without a keep-alive yet expires a second after DialTimeout, whatever its TTL. A restart may take longer than the default.
-	spec := &clientv3.ConfigSpec{Endpoints: urls, DialTimeout: time.Minute, Secure: &secure}
-	if user := os.Getenv("ETCDCTL_USER"); user != "" {
-		spec.Auth = &clientv3.AuthConfig{Username: user, Password: os.Getenv("ETCDCTL_PASSWORD")}
-	}
-	config := must(clientv3.NewClientConfig(spec, nil))
+	config := must(clientv3.NewClientConfig(clusterSpec(), nil))
+	urls := config.Endpoints
 	client := must(clientv3.New(*config))
 	defer client.Close()
 
@@ -119,15 +112,4 @@ func main() {
 	// manager.List is a serializable read, which a member may answer before it has applied the revocation.
 	check(must(client.Get(ctx, "store/", clientv3.WithPrefix())).Count == 0, "a name outlives its lease")
 	fmt.Println("passed: names for gRPC (naming)")
-}
-
-func must[T any](value T, err error) T {
-	check(err == nil, err)
-	return value
-}
-
-func check(holds bool, what any) {
-	if !holds {
-		panic(fmt.Sprint(what))
-	}
 }
