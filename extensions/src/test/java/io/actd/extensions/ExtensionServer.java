@@ -49,8 +49,13 @@ public final class ExtensionServer {
                 reason -> {
                     throw new AssertionError("cannot reopen: " + reason);
                 });
-        setup.opened(member);
-        setup.serving(member);
+        try {
+            setup.opened(member);
+            setup.serving(member);
+        } catch (IOException e) {
+            server.close();
+            throw e;
+        }
         return server;
     }
 

@@ -2,39 +2,33 @@ package io.actd.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.base.CaseFormat;
-import com.google.common.collect.Sets;
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.MethodDescriptor;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.EtcdError;
 import io.actd.requests.AuthConfig;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
 
 /**
- * A request of the Auth service uses each of its fields, or is rejected. Each request gets new users and roles, written
+ * The Auth service ignores the fields that etcd ignores, and warns of them. Each test gets new users and roles, written
  * {@code $}.
  */
 class AuthFieldsTest {
@@ -43,12 +37,23 @@ class AuthFieldsTest {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+    private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.actd");
+    private static final Queue<String> LINES = new ConcurrentLinkedQueue<>();
+    private static final AppenderBase<ILoggingEvent> APPENDER = new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+            LINES.add(event.getFormattedMessage());
+        }
+    };
+
     private static TestServer server;
     private static String token = "";
     private static int generation;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
+        APPENDER.start();
+        LOG.addAppender(APPENDER);
         var config = new TestApiConfig();
         config.auth = new AuthConfig(config.auth.tokens(), false, 4);
         server = TestServer.start(dir, config.build("3.7.1"), ApiMetrics.NONE, 2L << 30, api -> api);
@@ -63,39 +68,9 @@ class AuthFieldsTest {
 
     @AfterAll
     static void stop() throws Exception {
+        LOG.detachAppender(APPENDER);
         server.close();
         CLIENT.close();
-    }
-
-    private static Stream<MethodDescriptor> methods() {
-        return AuthenticateRequest.getDescriptor().getFile().findServiceByName("Auth").getMethods().stream()
-                .filter(method -> !method.getInputType().getFields().isEmpty());
-    }
-
-    @ParameterizedTest
-    @MethodSource("methods")
-    @Tag("slow")
-    void anyCombinationOfFields_isRejectedOrEachChangesTheOutcome(MethodDescriptor method) throws Exception {
-        var fields = leaves(method.getInputType()).collect(Collectors.toSet());
-        var outcomes = new HashMap<Set<FieldDescriptor>, List<Object>>();
-        for (var given : Sets.powerSet(fields)) {
-            createUserAndRoles();
-            if (post(path(method), json(method.getInputType(), given)).statusCode() == 200) {
-                outcomes.put(given, observe());
-            }
-        }
-        assertEquals(
-                fields,
-                outcomes.keySet().stream().flatMap(Set::stream).collect(Collectors.toSet()),
-                "the accepted fields");
-        outcomes.forEach((given, outcome) -> {
-            for (var field : given) {
-                assertNotEquals(
-                        outcome,
-                        outcomes.get(Sets.difference(given, Set.of(field))),
-                        field + " is ignored in " + given);
-            }
-        });
     }
 
     @Test
@@ -105,83 +80,61 @@ class AuthFieldsTest {
         assertFalse(loginError("hashed", "").isEmpty());
     }
 
+    @BeforeEach
+    void useNewNames() {
+        generation++;
+    }
+
+    @Test
+    void passwordForUserWithNoPassword_isIgnored() throws Exception { // spec
+        var tooLong = "secret".repeat(20);
+        require(
+                "user/add",
+                "{'name':'$long','password':'" + tooLong + "','hashedPassword':'?','options':{'no_password':true}}");
+        require("user/add", "{'name':'$','password':'secret','options':{'no_password':true}}");
+        assertEquals(EtcdError.NO_PASSWORD_USER.text(), loginError("$", "secret"));
+        require("user/changepw", "{'name':'$','password':'secret'}");
+        require("user/changepw", "{'name':'$','hashedPassword':'" + HASH_OF_SECRET + "'}");
+        assertEquals(EtcdError.NO_PASSWORD_USER.text(), loginError("$", "secret"));
+        assertWarned("no_password");
+    }
+
+    @Test
+    void passwordAndHash_thePasswordCounts() throws Exception { // spec
+        for (var method : List.of("add", "changepw")) {
+            require(
+                    "user/" + method,
+                    "{'name':'$','password':'" + method + "','hashedPassword':'" + HASH_OF_SECRET + "'}");
+            assertEquals("", loginError("$", method));
+            assertEquals(EtcdError.AUTH_FAILED.text(), loginError("$", "secret"));
+        }
+        assertWarned("ignored hashedPassword");
+    }
+
+    @Test
+    void unknownField_isIgnored() throws Exception {
+        require("user/list", "{'passwd':'secret'}");
+        require("role/list", "{'root:secret':''}");
+        assertWarned("passwd");
+    }
+
     @ParameterizedTest
     @CsvSource(
-            delimiter = '|',
             quoteCharacter = '~',
-            value = {
-                "user/changepw | {'name':'$cert','password':'x'}                       | no_password",
-                "user/changepw | {'name':'$cert','hashedPassword':'eA=='}              | no_password",
-                "user/add      | {'name':'$new','passwd':'x'}                          | passwd",
-                "user/add      | {'name':'$new','options':{'nopassword':true}}         | nopassword",
-                "role/revoke   | {'role':'$','key':'YQ==','end':'Yg=='}                | unknown field",
-                "role/grant    | {'name':'$','perm':{'key':'YQ==','permType':3}}       | permType",
-                "role/grant    | {'name':'$','perm':{'key':'YQ==','permType':'write'}} | permType"
-            })
-    void fieldThatCannotBeUsed_isRejected(String path, String body, String reason) throws Exception {
-        createUserAndRoles();
-        require("user/add", "{'name':'$cert','options':{'no_password':true}}");
-        long revision = server.member().state().auth().revision();
-        var response = post(path, body);
-        assertEquals(400, response.statusCode());
-        assertTrue(response.body().contains(reason), response::body);
-        assertEquals(revision, server.member().state().auth().revision());
-    }
-
-    private static void createUserAndRoles() throws Exception {
-        generation++;
-        require("user/add", "{'name':'$','password':'old'}");
+            value = {"3, 3", "'write', 0"})
+    void unknownPermissionType_isKeptIfItIsANumber(String given, int stored) throws Exception { // spec A-13
         require("role/add", "{'name':'$'}");
-        require("user/grant", "{'user':'$','role':'$'}");
-        require("role/grant", "{'name':'$','perm':{'key':'YQ=='}}");
-        require("role/grant", "{'name':'$','perm':{'key':'YQ==','range_end':'eg=='}}");
+        require("role/grant", "{'name':'$','perm':{'key':'YQ==','permType':" + given + "}}");
+        var granted =
+                Json.parse(post("role/get", "{'role':'$'}").body()).get("perm").get(0);
+        assertEquals(stored, granted.path("permType").asInt());
+        if (stored != 0) assertWarned("unknown type");
     }
 
-    /** Returns the permissions of the role, and which passwords let each user log in. */
-    private static List<Object> observe() throws Exception {
-        var seen = new ArrayList<Object>();
-        seen.add(
-                Json.parse(post("role/get", "{'role':'$'}").body()).path("perm").toString());
-        for (var user : List.of("$", "$new")) {
-            for (var password : List.of("", "old", "new", "secret")) seen.add(loginError(user, password));
-        }
-        return seen;
-    }
-
-    private static Stream<FieldDescriptor> leaves(Descriptor type) {
-        return type.getFields().stream()
-                .flatMap(field -> isMessage(field) ? leaves(field.getMessageType()) : Stream.of(field));
-    }
-
-    private static boolean isMessage(FieldDescriptor field) {
-        return field.getType() == FieldDescriptor.Type.MESSAGE;
-    }
-
-    private static String json(Descriptor type, Set<FieldDescriptor> given) {
-        return type.getFields().stream()
-                .filter(field -> isMessage(field) || given.contains(field))
-                .map(field -> "'" + field.getName() + "':"
-                        + (isMessage(field) ? json(field.getMessageType(), given) : value(field)))
-                .collect(Collectors.joining(",", "{", "}"));
-    }
-
-    private static String value(FieldDescriptor field) {
-        var message = field.getContainingType().getName();
-        return switch (field.getName()) {
-            case "name", "user", "role" -> message.endsWith("AddRequest") ? "'$new'" : "'$'";
-            case "password" -> message.equals("AuthenticateRequest") ? "'old'" : "'new'";
-            case "hashedPassword" -> "'" + HASH_OF_SECRET + "'";
-            case "no_password" -> "true";
-            case "permType" -> "'WRITE'";
-            case "key" -> message.equals("Permission") ? "'Yg=='" : "'YQ=='";
-            case "range_end" -> "'eg=='";
-            default -> throw new AssertionError("this test needs a value for " + field);
-        };
-    }
-
-    private static String path(MethodDescriptor method) {
-        var name = method.getName().replace("Password", "pw").replaceAll("(Role|Permission)$", "");
-        return CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, name).replace('-', '/');
+    private static void assertWarned(String text) {
+        var lines = String.join("\n", LINES);
+        assertTrue(lines.contains(text), lines);
+        assertFalse(lines.contains("secret") || lines.contains(HASH_OF_SECRET), lines);
     }
 
     private static String loginError(String user, String password) throws Exception {

@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.api.Fitness;
 import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
 import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.scheduler.Client;
@@ -224,6 +225,10 @@ public final class RequestProcessor {
 
     public ActorSystem<?> system() {
         return system;
+    }
+
+    public Clock clock() {
+        return member.state().current().clock();
     }
 
     public RequestSettings settings() {

@@ -73,7 +73,7 @@ final class UserCommands extends CommandGroup {
             int colon = name.indexOf(':');
             if (noPassword) {
                 if (!newPassword.isEmpty()) {
-                    throw badArguments("--no-password and --new-user-password flags are mutually exclusive");
+                    printError("Warning: --new-user-password is ignored with --no-password");
                 }
                 request.setName(name);
             } else if (!newPassword.isEmpty()) {

@@ -174,6 +174,8 @@ public final class AuthAdmin {
                         AuthRoleGetRequest.newBuilder().setRole(role).build())
                 .getPermList()
                 .stream()
+                // A permission of an unknown type allows nothing.
+                .filter(granted -> granted.getPermType() != io.actd.protocol.auth.Permission.Type.UNRECOGNIZED)
                 .map(AuthAdmin::permission)
                 .toList();
     }

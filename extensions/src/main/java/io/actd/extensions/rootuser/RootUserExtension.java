@@ -96,7 +96,7 @@ public final class RootUserExtension implements Extension, CallListener {
     }
 
     /** Replaces the password of an existing root, because anybody may have set it while authentication was off. */
-    private static void enable(OpenedMember member, String password) {
+    private static void enable(OpenedMember member, String password) throws IOException {
         var root = AuthState.ROOT;
         if (member.api().state().auth().user(root) == null) {
             var add = AuthUserAddRequest.newBuilder().setName(root).setPassword(password);
@@ -105,6 +105,10 @@ public final class RootUserExtension implements Extension, CallListener {
             var change =
                     AuthUserChangePasswordRequest.newBuilder().setName(root).setPassword(password);
             call(member, HashPassword.changePassword(change.build()));
+        }
+        var user = member.api().state().auth().user(root);
+        if (user != null && user.getOptions().getNoPassword()) {
+            throw new IOException("cannot enable authentication: root has the option no_password");
         }
         var grant = AuthUserGrantRoleRequest.newBuilder().setUser(root).setRole(root);
         call(member, new UserCommands.GrantRole(grant.build()));

@@ -11,9 +11,12 @@ import io.actd.grpc.TestServer;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserDeleteRequest;
 import io.actd.protocol.api.AuthUserListRequest;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.statemachine.auth.AuthCommand;
+import io.actd.statemachine.auth.UserCommands;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.nio.file.Files;
@@ -55,6 +58,23 @@ class RootUserExtensionTest {
         try (var server = start("second")) {
             assertEquals(List.of("root"), logIn(server, "second").userList(LIST).getUsersList());
         }
+    }
+
+    @Test
+    void rootCannotHaveAPassword_failsTheStart() throws Exception {
+        try (var server = start("first")) {
+            var delete = AuthUserDeleteRequest.newBuilder().setName("root");
+            var add = AuthUserAddRequest.newBuilder().setName("root");
+            add.getOptionsBuilder().setNoPassword(true);
+            for (var command : List.of(
+                    new AuthCommand.Disable(DISABLE),
+                    new UserCommands.Delete(delete.build()),
+                    new UserCommands.Add(add.build()))) {
+                server.processor().call(command, 0, Message.class).join();
+            }
+        }
+        var failure = assertThrows(Exception.class, () -> start("second"));
+        assertTrue(failure.getMessage().contains("no_password"), failure::getMessage);
     }
 
     @Test

@@ -8,14 +8,15 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
-import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import io.actd.actors.peer.RateLimitedLogger;
 import io.actd.grpc.call.NestedMessageCounter;
+import io.actd.persistence.environment.Clock;
 import io.actd.requests.RpcException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,7 +26,9 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads messages from JSON (spec wire.md §8.2), token by token.
@@ -42,6 +45,9 @@ final class JsonReader {
                     .build())
             .build();
 
+    private static final RateLimitedLogger WARNINGS =
+            new RateLimitedLogger(LoggerFactory.getLogger(JsonReader.class), Clock.system());
+    private static final Pattern USUAL_NAME = Pattern.compile("[A-Za-z_-]{1,32}");
     private static final Map<Descriptor, Map<String, FieldDescriptor>> FIELDS = new ConcurrentHashMap<>();
 
     /** Longer Base64 is decoded in place if possible, because the parser's text takes five times its length. */
@@ -99,9 +105,7 @@ final class JsonReader {
             var field = byName.get(in.currentName());
             var value = next();
             if (field == null) {
-                if (isStrict(message)) {
-                    throw invalid("proto: unknown field \"" + Ascii.truncate(in.currentName(), 64, "…") + "\"");
-                }
+                warnIfAuth(message, "the unknown field", in.currentName());
                 skip();
                 continue;
             }
@@ -160,18 +164,21 @@ final class JsonReader {
     private void set(Message.Builder message, FieldDescriptor field) throws IOException {
         var value = value(message, field);
         if (value != null) message.setField(field, value);
-        else if (isStrict(message)) throw invalidValue(field);
+        else warnIfAuth(message, "the unknown value of", field.getName());
     }
 
     /**
-     * Returns whether unknown field names are errors. They are in requests about users and roles, where a misspelled
-     * "password" would set the empty one.
+     * Logs what is ignored in a request about users or roles, where a misspelled "password" sets the empty one. Values
+     * and unusual names are left out, because they may be secret.
      */
-    private static boolean isStrict(Message.Builder message) {
-        var name = message.getDescriptorForType().getFullName();
-        return name.startsWith("etcdserverpb.AuthUser")
-                || name.startsWith("etcdserverpb.AuthRole")
-                || name.startsWith("authpb.");
+    private static void warnIfAuth(Message.Builder message, String what, String fieldName) {
+        var type = message.getDescriptorForType().getFullName();
+        if (type.startsWith("etcdserverpb.AuthUser")
+                || type.startsWith("etcdserverpb.AuthRole")
+                || type.startsWith("authpb.")) {
+            var shown = USUAL_NAME.matcher(fieldName).matches() ? fieldName : "...";
+            WARNINGS.warn(type, "ignored " + what + " \"" + shown + "\" in the JSON of " + type);
+        }
     }
 
     /** Returns the value of a field, or null for an unknown enum name, which counts as absent. */

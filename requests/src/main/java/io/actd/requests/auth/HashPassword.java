@@ -21,8 +21,7 @@ import java.util.function.Predicate;
  * Replaces the password of a command by its hash, so that only the hash is replicated (spec A-6, A-7). Only a caller
  * who may send the command can make the member compute one.
  *
- * <p>It also rejects a credential that the command would ignore. The command cannot do that, because the entries of
- * etcd and of older members must keep their effect.
+ * <p>As in etcd, a password takes precedence over a hash, and both are ignored for a user with {@code no_password}.
  *
  * @param givenHash the caller's own hash in Base64, or empty
  * @param noPassword whether the user has the option {@code no_password}
@@ -73,12 +72,14 @@ public record HashPassword(
 
     @Override
     public CompletionStage<Message> execute(Call call) {
-        var invalid = EtcdError.INVALID_REQUEST;
-        invalid.throwIf(
-                noPassword.test(call.member().state().auth()), "a user with no_password cannot have a password");
+        if (noPassword.test(call.member().state().auth())) {
+            AuthWarnings.warn(call, "ignored the password for a user with the option no_password");
+            // A change still needs the hash, because the user may be replaced before the change is applied.
+            if (request instanceof AuthUserAddRequest) return call.execute(withHash.apply(""), Message.class);
+        }
         if (!givenHash.isEmpty()) {
-            invalid.throwIf(!password.isEmpty(), "password and hashedPassword exclude each other");
-            return call.execute(delegate(), Message.class);
+            if (password.isEmpty()) return call.execute(delegate(), Message.class);
+            AuthWarnings.warn(call, "ignored hashedPassword in a request that also has a password");
         }
         EtcdError.PASSWORD_TOO_LONG.throwIf(Utf8.encodedLength(password) > MAX_PASSWORD_BYTES);
         return call.processor().passwords().hash(password, call).thenCompose(hash -> {

@@ -22,6 +22,7 @@ import io.actd.protocol.lock.LockGrpc;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.auth.Authenticate;
+import io.actd.requests.auth.GrantUnknownPermission;
 import io.actd.requests.auth.HashPassword;
 import io.actd.requests.cluster.ClusterChange;
 import io.actd.requests.cluster.Downgrade;
@@ -127,7 +128,7 @@ public final class RpcMethods {
         add(AuthGrpc.getRoleGetMethod(), AuthQuery.RoleGet::new, "/v3/auth/role/get");
         add(AuthGrpc.getRoleListMethod(), AuthQuery.RoleList::new, "/v3/auth/role/list");
         add(AuthGrpc.getRoleDeleteMethod(), RoleCommands.Delete::new, "/v3/auth/role/delete");
-        add(AuthGrpc.getRoleGrantPermissionMethod(), RoleCommands.GrantPermission::new, "/v3/auth/role/grant");
+        add(AuthGrpc.getRoleGrantPermissionMethod(), GrantUnknownPermission::of, "/v3/auth/role/grant");
         add(AuthGrpc.getRoleRevokePermissionMethod(), RoleCommands.RevokePermission::new, "/v3/auth/role/revoke");
 
         add(LockGrpc.getLockMethod(), QueueChange.Lock::new, "/v3/lock/lock");

@@ -14,10 +14,8 @@ import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
 import io.actd.protocol.api.AuthRoleGrantPermissionResponse;
 import io.actd.protocol.api.AuthRoleRevokePermissionRequest;
 import io.actd.protocol.api.AuthRoleRevokePermissionResponse;
-import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.Role;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.util.Comparator;
 
@@ -65,13 +63,6 @@ public final class RoleCommands {
 
     /** Gives a role a permission for a key range (spec A-13). */
     public record GrantPermission(AuthRoleGrantPermissionRequest request) implements AuthCommand {
-        /** etcd accepts an unknown type, which allows nothing. Such an entry must still be applied. */
-        @Override
-        public void validate(RequestLimits limits) {
-            EtcdError.INVALID_REQUEST.throwIf(
-                    request.getPerm().getPermType() == Permission.Type.UNRECOGNIZED, "permType is unknown");
-        }
-
         @Override
         public Effect evaluate(State state, Permissions caller) {
             EtcdError.PERMISSION_NOT_GIVEN.throwIf(!request.hasPerm());
