@@ -89,7 +89,7 @@ class CorruptStoreIT {
         long id = corrupted.restart().id(); // a restart writes an SST file
         if (!hasNewestRevision) corrupted.put("later", "1");
         corrupted.terminate();
-        var revisions = corrupted.config().dataDir().resolve("member/snap/db/revisions");
+        var revisions = corrupted.config().dataDir().resolve("member/snap/db-0000000000000000/revisions");
         try (var tables = Files.newDirectoryStream(revisions, "*.sst")) {
             var table = tables.iterator().next();
             var content = Files.readAllBytes(table);
@@ -134,7 +134,7 @@ class CorruptStoreIT {
         var environment = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(), new Failpoints());
         Path store;
         try (var directories = Files.list(stores)) {
-            store = directories.findFirst().orElseThrow();
+            store = directories.filter(Files::isDirectory).findFirst().orElseThrow();
         }
         try (var engine = BackendFactory.NATIVE.open(store, environment);
                 var records = engine.scan(Bucket.KEY, new byte[0], null)) {

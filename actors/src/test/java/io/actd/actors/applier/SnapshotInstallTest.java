@@ -92,10 +92,11 @@ class SnapshotInstallTest {
     @BeforeEach
     void start() {
         stores = new StoreDirectories(BackendFactory.NATIVE, environment, snap);
-        state = state(new BufferedBackend(stores.open("db").backend(), environment.failpoints()));
+        state = state(
+                new BufferedBackend(stores.open(StoreDirectories.INITIAL_NAME).backend(), environment.failpoints()));
         var pacing = new StoreFlusher.CompactionPacing(100, Duration.ofMillis(1));
         var flushing = new StoreFlusher.Dependencies(state.view(), stores, pacing, Clock.system(), MemberMetrics.NONE);
-        var flusher = kit.spawn(StoreFlusher.create(flushing, "db"), StoreFlusher.DISPATCHER);
+        var flusher = kit.spawn(StoreFlusher.create(flushing, StoreDirectories.INITIAL_NAME), StoreFlusher.DISPATCHER);
         applier = kit.spawn(Applier.create(
                 new ApplierDependencies(
                         state,
@@ -391,7 +392,7 @@ class SnapshotInstallTest {
         write(10);
         var loaded = received();
         state.close();
-        for (var name : List.of("db", installed.name(), loaded.name())) {
+        for (var name : List.of(StoreDirectories.INITIAL_NAME, installed.name(), loaded.name())) {
             stores.open(name).backend().close();
         }
     }

@@ -22,6 +22,7 @@ import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.raft.Message;
+import io.actd.statemachine.snapshot.StoreDirectories;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -186,7 +187,7 @@ class CorruptStoreTest {
             for (var member : cluster.all()) {
                 member.awaitEvents(1, MemberEvent.RecordsRepaired.class);
                 assertEquals(large("k" + member.id), member.localValueOf("k" + member.id));
-                assertEquals(List.of("db"), member.stores());
+                assertEquals(List.of(StoreDirectories.INITIAL_NAME), member.stores());
             }
         }
     }

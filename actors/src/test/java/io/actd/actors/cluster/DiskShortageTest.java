@@ -14,6 +14,7 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmType;
+import io.actd.statemachine.snapshot.StoreDirectories;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -167,6 +168,6 @@ class DiskShortageTest {
         awaitShortage(full, "its disk has no room for a snapshot, and it needs 12 MB more");
         await("no new transfer", () -> rejections.values().stream().anyMatch(count -> count > 12));
         ok(leader.put("k", "v"));
-        assertEquals(List.of("db"), full.stores());
+        assertEquals(List.of(StoreDirectories.INITIAL_NAME), full.stores());
     }
 }

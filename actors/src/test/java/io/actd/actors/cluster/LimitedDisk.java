@@ -30,6 +30,11 @@ final class LimitedDisk implements Disk {
     }
 
     @Override
+    public boolean isDirectory(Path path) {
+        return real.isDirectory(path);
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         return real.list(directory);
     }

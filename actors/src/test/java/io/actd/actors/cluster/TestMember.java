@@ -1,5 +1,6 @@
 package io.actd.actors.cluster;
 
+import io.actd.statemachine.snapshot.StoreDirectories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -388,12 +389,8 @@ public final class TestMember {
 
     /** Directories of stores on its disk. */
     List<String> stores() {
-        try {
-            return new SystemDisk().list(config.dataDir().resolve("member").resolve("snap"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+ return StoreDirectories.list(new SystemDisk(), config.dataDir().resolve("member/snap"));
+}
 
     /** Changes the value of that key on its disk. The member must not run. */
     void corrupt(String key, String value) {

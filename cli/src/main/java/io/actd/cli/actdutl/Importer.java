@@ -7,6 +7,8 @@ import io.actd.protocol.api.Member;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.restore.EtcdStore;
 import io.actd.statemachine.restore.WalTail;
+import io.actd.statemachine.snapshot.PlaceholderFile;
+import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,11 +33,13 @@ record Importer(Path dataDir, @Nullable Path walDir) {
         if (!Files.isDirectory(wal)) {
             throw CommandException.error(wal + " does not exist: " + dataDir + " is not an etcd data directory");
         }
-        if (Files.isDirectory(dataDir.resolve("member/snap/db"))) {
+        var disk = DataDirBuilder.ENVIRONMENT.disk();
+        if (!PlaceholderFile.isEtcdStore(disk, snapDir())
+                && !StoreDirectories.list(disk, snapDir()).isEmpty()) {
             throw CommandException.error(dataDir + " is a data directory of actd: expected one of etcd");
         }
         try (var etcd = StoreFile.open(store(StoppedMember.readWal(wal)))) {
-            var derived = EtcdStore.read(DataDirBuilder.ENVIRONMENT.disk(), etcd.file(), snapDir(), readWal(wal, etcd));
+            var derived = EtcdStore.read(disk, etcd.file(), snapDir(), readWal(wal, etcd));
             beforeWriting.accept(derived.members());
             try (var created = DataDirBuilder.begin(target, null)) {
                 SnapshotMetadata applied;

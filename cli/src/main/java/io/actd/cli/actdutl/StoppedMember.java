@@ -8,6 +8,7 @@ import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.persistence.wal.WalWriteException;
+import io.actd.statemachine.snapshot.PlaceholderFile;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.Closeable;
 import java.io.IOException;
@@ -31,8 +32,14 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
     }
 
     /** Returns the directories of its stores, the oldest first. */
-    List<Path> stores() throws IOException {
-        return DamagedFiles.list(dataDir.resolve("member").resolve("snap"), "db(-[0-9a-f]{16})?");
+    List<Path> stores() {
+        return StoreDirectories.list(DataDirBuilder.ENVIRONMENT.disk(), snapDir()).stream()
+                .map(snapDir()::resolve)
+                .toList();
+    }
+
+    private Path snapDir() {
+        return dataDir.resolve("member").resolve("snap");
     }
 
     /**
@@ -69,7 +76,7 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
     }
 
     private void requireNotEtcd() {
-        if (Files.isRegularFile(dataDir.resolve("member").resolve("snap").resolve("db"))) {
+        if (PlaceholderFile.isEtcdStore(DataDirBuilder.ENVIRONMENT.disk(), snapDir())) {
             throw CommandException.error(dataDir + " is the data directory of a member of etcd: use etcdutl");
         }
     }
@@ -94,9 +101,8 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
 
     /** Opens the member's store. The caller closes it. */
     Backend open(WalRecovery log) {
-        var snap = dataDir.resolve("member").resolve("snap");
         try {
-            return new StoreDirectories(BackendFactory.NATIVE, DataDirBuilder.ENVIRONMENT, snap)
+            return new StoreDirectories(BackendFactory.NATIVE, DataDirBuilder.ENVIRONMENT, snapDir())
                     .openFor(log)
                     .backend();
         } catch (UncheckedIOException e) {

@@ -210,7 +210,7 @@ class DoctorTest {
         cluster.start(1, Map.of());
         cluster.retry("put k " + "v".repeat(1000));
         m(1).stop();
-        var blobs = m(1).dataDir.resolve("member/snap/db/blobs/0000000000000001.blob");
+        var blobs = m(1).dataDir.resolve("member/snap/db-0000000000000000/blobs/0000000000000001.blob");
         var content = Files.readAllBytes(blobs);
         content[500] ^= 1;
         Files.write(blobs, content);

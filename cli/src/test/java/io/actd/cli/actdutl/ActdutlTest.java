@@ -134,7 +134,7 @@ class ActdutlTest {
 
     private Map<String, String> metaRecords() {
         var records = new HashMap<String, String>();
-        var store = directory.resolve("new/member/snap/db");
+        var store = directory.resolve("new/member/snap/db-0000000000000000");
         try (var backend = BackendFactory.NATIVE.open(store, DataDirBuilder.ENVIRONMENT);
                 var meta = backend.scan(Bucket.META, new byte[0], null)) {
             while (meta.next()) {
@@ -166,7 +166,7 @@ class ActdutlTest {
         assertEquals("m2", restored.self());
         assertEquals(cluster, restored.initialCluster());
         try (var backend = BackendFactory.NATIVE.open(
-                        directory.resolve("new/member/snap/db"), DataDirBuilder.ENVIRONMENT);
+                        directory.resolve("new/member/snap/db-0000000000000000"), DataDirBuilder.ENVIRONMENT);
                 var view = backend.view()) {
             assertEquals(log.snapshot(), ConsistentIndex.read(view));
         }
@@ -232,7 +232,8 @@ class ActdutlTest {
         saveSnapshotAt(version, store);
         assertEquals(0, restore().exitCode);
         var environment = DataDirBuilder.ENVIRONMENT;
-        try (var restored = BackendFactory.NATIVE.open(directory.resolve("new/member/snap/db"), environment)) {
+        try (var restored =
+                BackendFactory.NATIVE.open(directory.resolve("new/member/snap/db-0000000000000000"), environment)) {
             var backend = new BufferedBackend(restored, environment.failpoints());
             assertEquals(version, new ClusterTable(backend, ServerVersion.CURRENT).version());
         }
@@ -291,7 +292,7 @@ class ActdutlTest {
     void restoredMember_defragmentsAndNeedsNoMigration() throws IOException {
         var dataDir = directory.resolve("new");
         restore();
-        var blobs = Files.createDirectories(dataDir.resolve("member/snap/db/blobs"));
+        var blobs = Files.createDirectories(dataDir.resolve("member/snap/db-0000000000000000/blobs"));
         var unused = Files.write(blobs.resolve("00000000000000ff.blob"), new byte[2000]);
         assertTrue(run("defrag", "--data-dir", dataDir).err.startsWith("defragmented " + dataDir + ": "));
         assertFalse(Files.exists(unused));

@@ -73,7 +73,7 @@ import picocli.CommandLine;
 /** Damages the directories of real members, and compares what is salvaged with a model. */
 @Tag("slow")
 class SalvageTest {
-    private static final String STORE = "member/snap/db/";
+    private static final String STORE = "member/snap/db-0000000000000000/";
 
     @TempDir
     static Path fixtures;

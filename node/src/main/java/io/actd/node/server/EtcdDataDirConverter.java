@@ -19,9 +19,9 @@ import io.actd.statemachine.restore.EtcdStore;
 import io.actd.statemachine.restore.StoreBuilder;
 import io.actd.statemachine.restore.WalTail;
 import io.actd.statemachine.snapshot.BoltSnapshot;
+import io.actd.statemachine.snapshot.PlaceholderFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -87,7 +87,7 @@ final class EtcdDataDirConverter {
     }
 
     private boolean isEtcd() {
-        return Files.isRegularFile(member.resolve("snap/db"));
+        return PlaceholderFile.isEtcdStore(disk, member.resolve("snap"));
     }
 
     private StartupException failure(Exception cause) {

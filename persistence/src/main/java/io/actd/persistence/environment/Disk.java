@@ -12,6 +12,9 @@ public interface Disk {
     /** Returns whether there is a file or directory at the path. */
     boolean exists(Path path);
 
+    /** Returns whether there is a directory at the path. */
+    boolean isDirectory(Path path);
+
     /** Returns the sorted file names in a directory, or an empty list if it does not exist. */
     List<String> list(Path directory) throws IOException;
 

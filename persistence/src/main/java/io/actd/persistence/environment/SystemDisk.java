@@ -63,6 +63,11 @@ public final class SystemDisk implements Disk {
     }
 
     @Override
+    public boolean isDirectory(Path path) {
+        return Files.isDirectory(path);
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) return List.of();
         try (var names = Files.list(directory)) {

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /** Reads and writes small UTF-8 files as a whole; blocking I/O. */
-final class TextFiles {
+public final class TextFiles {
     private TextFiles() {}
 
     static String read(Disk disk, Path path) {
@@ -16,7 +16,7 @@ final class TextFiles {
     }
 
     /** Replaces a file atomically and durably. */
-    static void replace(Environment environment, Path path, String text) {
+    public static void replace(Environment environment, Path path, String text) {
         var temporary = path.resolveSibling(path.getFileName() + ".tmp");
         UncheckedIo.run("cannot write " + path, () -> {
             environment.disk().createDirectories(path.resolveSibling("."));

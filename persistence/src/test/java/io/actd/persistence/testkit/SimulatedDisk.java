@@ -221,6 +221,11 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
+    public synchronized boolean isDirectory(Path path) {
+        return find(path) instanceof SimulatedDirectory;
+    }
+
+    @Override
     public synchronized List<String> list(Path directory) throws IOException {
         fault.before(Operation.LIST, directory);
         return find(directory) instanceof SimulatedDirectory d

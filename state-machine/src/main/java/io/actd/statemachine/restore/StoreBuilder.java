@@ -13,6 +13,8 @@ import io.actd.protocol.api.AlarmType;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import io.actd.statemachine.alarm.AlarmTable;
+import io.actd.statemachine.snapshot.PlaceholderFile;
+import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +41,8 @@ public final class StoreBuilder implements AutoCloseable {
      * @param engine empty for the platform's default
      */
     public StoreBuilder(Environment environment, Path snapDir, Optional<StorageEngine> engine) throws IOException {
-        var directory = snapDir.resolve("db");
+        PlaceholderFile.ensure(environment, snapDir);
+        var directory = snapDir.resolve(StoreDirectories.INITIAL_NAME);
         environment.disk().createDirectories(directory);
         this.backend = BackendFactory.forBulkLoad(engine).open(directory, environment);
     }

@@ -3,6 +3,7 @@ package io.actd.statemachine.snapshot;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.split.BackendFactory;
+import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.wal.WalRecovery;
@@ -18,23 +19,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages a member's store directories: {@code db} for its initial store, and {@code db-<index>} for each snapshot
- * received from a leader. The active store is the newest one that matches the WAL, so a received store becomes active
- * when the WAL has its snapshot record.
+ * Manages a member's store directories: {@link #INITIAL_NAME} for its initial store, and {@code db-<index>} for each
+ * snapshot received from a leader. The active store is the newest one that matches the WAL, so a received store becomes
+ * active when the WAL has its snapshot record.
  *
  * <p>At most one store is <i>pending</i>: it was received, in part or completely, and has not been {@link #takePending
  * taken} to be installed. The next transfer continues in that store, and the directory keeps its name.
  *
+ * <p>In a data directory of release 0.5.0 or earlier, the initial store is named {@code db}. Such a directory keeps its
+ * layout and gets no {@link PlaceholderFile}, so that the member can be rolled back.
+ *
  * <p>Thread-safe, as long as each store is handled by one thread.
  */
 public final class StoreDirectories {
+    /** The directory of the store with which a member is created or restored. */
+    public static final String INITIAL_NAME = nameOf(0);
+
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectories.class);
-    private static final String INITIAL_NAME = "db";
 
     /** An empty directory that exists while the initial store is being created. */
     private static final String CREATING = "db.creating";
 
-    // The names sort in the order of their index, with INITIAL_NAME first.
+    // The names sort in the order of their index, with the initial store first.
     private static final Pattern NAME = Pattern.compile("db(-[0-9a-f]{16})?");
 
     /** An open backend with the name of its directory. */
@@ -69,8 +75,11 @@ public final class StoreDirectories {
      */
     public OpenStore openFor(WalRecovery wal) {
         var names = names();
+        if (names.getFirst().equals(INITIAL_NAME) || environment.disk().exists(parent.resolve(PlaceholderFile.NAME))) {
+            PlaceholderFile.ensure(environment, parent);
+        }
         boolean walIsComplete = wal.snapshot().index() == 0;
-        if (walIsComplete && names.equals(List.of(INITIAL_NAME))) return openOrCreateInitial();
+        if (walIsComplete && indexOf(names.getLast()) == 0) return openOrCreateInitial(names.getLast());
         UncheckedIOException unreadable = null;
         pendingIndex = 0;
         for (var name : names.reversed()) {
@@ -81,7 +90,8 @@ public final class StoreDirectories {
                     boolean keepsNewest = unreadable == null && !name.equals(names.getLast());
                     if (keepsNewest) pendingIndex = indexOf(names.getLast());
                     for (var other : names) {
-                        if (!other.equals(name) && !other.equals(nameOf(pendingIndex))) delete(other);
+                        boolean pending = keepsNewest && other.equals(names.getLast());
+                        if (!other.equals(name) && !pending) delete(other);
                     }
                     return store;
                 }
@@ -104,14 +114,14 @@ public final class StoreDirectories {
      * A storage engine cannot open a database whose creation a power loss has interrupted, and cannot tell it from a
      * corrupt one.
      */
-    private OpenStore openOrCreateInitial() {
+    private OpenStore openOrCreateInitial(String name) {
         var disk = environment.disk();
         var marker = parent.resolve(CREATING);
         OpenStore store = null;
         try {
-            if (disk.exists(marker)) delete(INITIAL_NAME);
-            else if (!disk.exists(parent.resolve(INITIAL_NAME))) disk.createDirectories(marker);
-            store = open(INITIAL_NAME);
+            if (disk.exists(marker)) delete(name);
+            else if (!disk.exists(parent.resolve(name))) disk.createDirectories(marker);
+            store = open(name);
             disk.delete(marker);
             disk.syncDirectory(parent);
             return store;
@@ -125,7 +135,8 @@ public final class StoreDirectories {
     public OpenStore recreateInitial() {
         for (var name : names()) delete(name);
         pendingIndex = 0;
-        return openOrCreateInitial();
+        PlaceholderFile.ensure(environment, parent);
+        return openOrCreateInitial(INITIAL_NAME);
     }
 
     /**
@@ -139,7 +150,7 @@ public final class StoreDirectories {
     }
 
     private static long indexOf(String name) {
-        return Long.parseUnsignedLong(name.substring("db-".length()), 16);
+        return name.equals("db") ? 0 : Long.parseUnsignedLong(name.substring("db-".length()), 16);
     }
 
     /**
@@ -162,17 +173,22 @@ public final class StoreDirectories {
     /** Returns whether the WAL can continue from the last entry applied to the store. */
     private static boolean matchesWal(OpenStore store, WalRecovery wal) {
         var applied = ConsistentIndex.read(store.backend());
-        boolean complete = applied.index() > 0 || store.name().equals(INITIAL_NAME);
+        boolean complete = applied.index() > 0 || indexOf(store.name()) == 0;
         return complete
                 && applied.index() >= wal.snapshot().index()
                 && applied.index() <= wal.lastIndex()
                 && applied.term() == wal.termAt(applied.index());
     }
 
+    /** Returns the names of the stores in {@code parent}, the oldest first. Blocking I/O. */
+    public static List<String> list(Disk disk, Path parent) {
+        return UncheckedIo.get("cannot list " + parent, () -> disk.list(parent)).stream()
+                .filter(name -> NAME.matcher(name).matches() && disk.isDirectory(parent.resolve(name)))
+                .toList();
+    }
+
     private List<String> names() {
-        var all = UncheckedIo.get(
-                "cannot list " + parent, () -> environment.disk().list(parent));
-        var names = all.stream().filter(NAME.asMatchPredicate()).toList();
+        var names = list(environment.disk(), parent);
         return names.isEmpty() ? List.of(INITIAL_NAME) : names;
     }
 

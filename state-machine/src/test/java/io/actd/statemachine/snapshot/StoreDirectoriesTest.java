@@ -3,6 +3,7 @@ package io.actd.statemachine.snapshot;
 import static io.actd.statemachine.snapshot.SampleStores.CLUSTER;
 import static io.actd.statemachine.snapshot.SampleStores.metadata;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -78,7 +79,7 @@ class StoreDirectoriesTest {
             // After the commit index the log differs from the leader's, sometimes beyond the snapshot.
             wal.append(
                     new WalBatch(entries(2, 1, random.nextBoolean() ? 60 : 120), new HardState(2, 1, 50), null, true));
-            fill(stores.open("db").backend(), 40, 2);
+            fill(stores.open(StoreDirectories.INITIAL_NAME).backend(), 40, 2);
             int left = random.nextInt(2);
             failpoints.arm(failpoint, new CrashAt(left));
             install(wal, leader, metadata(100, 3));
@@ -113,7 +114,7 @@ class StoreDirectoriesTest {
             }
         }
         wal.append(new WalBatch(List.of(), new HardState(3, 0, metadata.index()), metadata, true));
-        stores.delete("db");
+        stores.delete(StoreDirectories.INITIAL_NAME);
     }
 
     private void check(Backend leader) throws IOException {
@@ -129,7 +130,7 @@ class StoreDirectoriesTest {
                 assertTrue(log.lastIndex() >= 60);
             }
             stores.deletePendingUpTo(Long.MAX_VALUE);
-            assertEquals(List.of(store.name()), disk.list(SNAP));
+            assertEquals(List.of(store.name()), StoreDirectories.list(disk, SNAP));
         }
     }
 
@@ -158,17 +159,21 @@ class StoreDirectoriesTest {
             }
             // The member then caught up through the log, and kept its current store.
             wal.append(new WalBatch(entries(3, 1, 200), new HardState(3, 1, 200), null, true));
-            fill(stores.open("db").backend(), 180, 3);
+            fill(stores.open(StoreDirectories.INITIAL_NAME).backend(), 180, 3);
             wal.append(new WalBatch(List.of(), null, metadata(150, 3), true));
         }
         try (var wal = Wal.open(environment, WAL, OPTIONS)) {
             stores.takePending();
-            assertEquals("db", stores.openFor(wal.recovered()).name());
+            assertEquals(
+                    StoreDirectories.INITIAL_NAME,
+                    stores.openFor(wal.recovered()).name());
         }
         stores.deletePendingUpTo(99);
-        assertEquals(List.of("db", StoreDirectories.nameOf(100)), disk.list(SNAP));
+        assertEquals(
+                List.of(StoreDirectories.INITIAL_NAME, StoreDirectories.nameOf(100)),
+                StoreDirectories.list(disk, SNAP));
         stores.deletePendingUpTo(180);
-        assertEquals(List.of("db"), disk.list(SNAP));
+        assertEquals(List.of(StoreDirectories.INITIAL_NAME), StoreDirectories.list(disk, SNAP));
     }
 
     @Test
@@ -177,7 +182,7 @@ class StoreDirectoriesTest {
         var realStores = new StoreDirectories(BackendFactory.NATIVE, real, directory);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
             wal.append(new WalBatch(entries(2, 1, 60), new HardState(2, 1, 50), null, true));
-            try (var used = realStores.open("db").backend()) {
+            try (var used = realStores.open(StoreDirectories.INITIAL_NAME).backend()) {
                 fill(used, 40, 2);
             }
             realStores.newRestorer(CLUSTER, metadata(100, 3)).close();
@@ -190,7 +195,7 @@ class StoreDirectoriesTest {
                 var backend = realStores.openFor(wal.recovered()).backend()) {
             assertEquals(40, ConsistentIndex.read(backend).index());
         }
-        assertEquals(List.of("db"), real.disk().list(directory));
+        assertEquals(List.of("db", StoreDirectories.INITIAL_NAME), real.disk().list(directory));
     }
 
     @Test
@@ -202,7 +207,7 @@ class StoreDirectoriesTest {
         var leader = SampleStores.random(8, 100, 3);
         try (var wal = Wal.create(real, directory.resolve("wal"), new WalMetadata(1, CLUSTER), OPTIONS)) {
             wal.append(new WalBatch(entries(2, 1, 60), new HardState(2, 1, 50), null, true));
-            try (var old = realStores.open("db").backend()) {
+            try (var old = realStores.open(StoreDirectories.INITIAL_NAME).backend()) {
                 fill(old, 40, 2);
             }
             try (var restorer = realStores.newRestorer(CLUSTER, metadata(100, 3))) {
@@ -219,7 +224,7 @@ class StoreDirectoriesTest {
                 assertEquals(SampleStores.records(leader), SampleStores.records(backend));
             }
         }
-        assertEquals(List.of(StoreDirectories.nameOf(100)), real.disk().list(snap));
+        assertEquals(List.of("db", StoreDirectories.nameOf(100)), real.disk().list(snap));
     }
 
     /** LevelDB points CURRENT to the first manifest of a database without syncing that manifest. */
@@ -236,16 +241,70 @@ class StoreDirectoriesTest {
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
             assertThrows(FailpointException.class, () -> new StoreDirectories(interrupted, real, snap)
                     .openFor(wal.recovered()));
-            emptyManifests(snap.resolve("db").resolve(database));
+            emptyManifests(snap.resolve(StoreDirectories.INITIAL_NAME).resolve(database));
 
             try (var backend = realStores.openFor(wal.recovered()).backend()) {
                 fill(backend, 40, 2);
             }
-            assertEquals(List.of("db"), real.disk().list(snap));
+            assertEquals(
+                    List.of("db", StoreDirectories.INITIAL_NAME), real.disk().list(snap));
 
-            emptyManifests(snap.resolve("db").resolve(database));
+            emptyManifests(snap.resolve(StoreDirectories.INITIAL_NAME).resolve(database));
             assertThrows(UncheckedIOException.class, () -> realStores.openFor(wal.recovered()));
         }
+    }
+
+    @Test
+    void powerLostDuringTheFirstStart_placeholderIsMissingOrComplete() throws IOException { // spec FM-43
+        try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
+            for (int seed = 0; seed < 100; seed++) {
+                var test = new StoreDirectoriesTest();
+                test.disk.createDirectories(SNAP);
+                var crash = new CrashAt(seed % 20);
+                test.disk.onEveryOperation((operation, path) -> crash.hit("power loss"));
+                try {
+                    test.stores.openFor(wal.recovered());
+                } catch (FailpointException expected) {
+                    test.backends.crash();
+                }
+                test.disk.onEveryOperation((operation, path) -> {});
+                test.disk.crash(new SplittableRandom(seed));
+                var file = SNAP.resolve("db");
+                assertTrue(!test.disk.exists(file) || test.disk.readAll(file).length > 0);
+                assertFalse(PlaceholderFile.isEtcdStore(test.disk, SNAP));
+                test.stores.openFor(wal.recovered());
+                assertEquals(List.of("db", StoreDirectories.INITIAL_NAME), test.disk.list(SNAP));
+            }
+        }
+    }
+
+    @Test
+    void placeholderTruncated_isWrittenAgain() throws IOException {
+        try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
+            stores.openFor(wal.recovered());
+            try (var file = disk.open(SNAP.resolve("db"))) {
+                file.truncate(0);
+            }
+            assertFalse(PlaceholderFile.isEtcdStore(disk, SNAP));
+            stores.openFor(wal.recovered());
+            assertTrue(disk.readAll(SNAP.resolve("db")).length > 0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"db", "db-0000000000000020"})
+    void directoryOfAnEarlierRelease_isOpenedAndKeepsItsLayout(String name) throws IOException {
+        try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
+            wal.append(new WalBatch(entries(2, 1, 60), new HardState(2, 1, 50), null, true));
+            fill(stores.open(name).backend(), 40, 2);
+        }
+        try (var wal = Wal.open(environment, WAL, OPTIONS)) {
+            assertEquals(
+                    40,
+                    ConsistentIndex.read(stores.openFor(wal.recovered()).backend())
+                            .index());
+        }
+        assertEquals(List.of(name), disk.list(SNAP));
     }
 
     private static void emptyManifests(Path database) throws IOException {

@@ -30,6 +30,11 @@ final class ProcessDisk implements Disk {
     }
 
     @Override
+    public boolean isDirectory(Path path) {
+        return disk.isDirectory(path);
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         return alive().list(directory);
     }

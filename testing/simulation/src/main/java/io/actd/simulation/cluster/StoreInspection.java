@@ -13,8 +13,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.statemachine.ConsistentIndex;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.actd.statemachine.snapshot.StoreDirectories;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
@@ -39,12 +38,10 @@ public record StoreInspection(boolean loadable, long appliedIndex, long revision
         if (further != null) further.applyTo(disk);
         var parent = host.config().dataDir().resolve("member").resolve("snap");
         try {
-            var names = disk.list(parent);
+            var names = StoreDirectories.list(disk, parent);
             return names.size() == 1 ? read(disk, parent.resolve(names.getFirst())) : UNUSABLE;
         } catch (CorruptStoreException e) {
             return UNUSABLE;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
