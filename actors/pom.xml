@@ -37,6 +37,10 @@
       <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.actd</groupId>
       <artifactId>actd-testkit</artifactId>
       <scope>test</scope>

@@ -26,7 +26,8 @@ public record MemberInfo(
         List<AlarmMember> alarms,
         @Nullable String clusterVersion,
         @Nullable String storageVersion) {
-    static MemberInfo of(ReadApi member) {
+    /** Describes the member as it is now. */
+    public static MemberInfo of(ReadApi member) {
         var state = member.state();
         var status = member.status();
         return new MemberInfo(
@@ -40,5 +41,12 @@ public record MemberInfo(
                 state.alarms().active(AlarmType.NONE),
                 state.members().clusterVersion(),
                 state.members().storageVersion());
+    }
+
+    /** Returns the body of {@code /version}. */
+    public String versionJson(String serverVersion) {
+        return "{\"etcdserver\":\"" + serverVersion
+                + "\",\"etcdcluster\":\"" + (clusterVersion == null ? "not_decided" : clusterVersion)
+                + "\",\"storage\":\"" + (storageVersion == null ? "unknown" : storageVersion) + "\"}";
     }
 }

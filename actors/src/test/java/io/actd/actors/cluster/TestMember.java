@@ -1,6 +1,5 @@
 package io.actd.actors.cluster;
 
-import io.actd.statemachine.snapshot.StoreDirectories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -67,6 +66,7 @@ import io.actd.protocol.mvcc.KeyValue;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.snapshot.SnapshotEncoder;
+import io.actd.statemachine.snapshot.StoreDirectories;
 import io.actd.statemachine.testkit.Operations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,6 +78,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -157,7 +158,9 @@ public final class TestMember {
                 "actd",
                 BootstrapSetup.create(systemConfig).and(new EventLoopSetup()));
         try {
-            if (sockets != null) sockets.listen(config.self().getPeerURLsList(), request -> new CompletableFuture<>());
+            if (sockets != null) {
+                sockets.listen(config.self().getPeerURLsList(), Optional::empty, request -> new CompletableFuture<>());
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -389,8 +392,8 @@ public final class TestMember {
 
     /** Directories of stores on its disk. */
     List<String> stores() {
- return StoreDirectories.list(new SystemDisk(), config.dataDir().resolve("member/snap"));
-}
+        return StoreDirectories.list(new SystemDisk(), config.dataDir().resolve("member/snap"));
+    }
 
     /** Changes the value of that key on its disk. The member must not run. */
     void corrupt(String key, String value) {

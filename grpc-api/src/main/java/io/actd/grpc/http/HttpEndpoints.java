@@ -153,11 +153,8 @@ public final class HttpEndpoints {
     }
 
     private HttpResponse version() {
-        var cluster = processor.info().clusterVersion();
-        var storage = processor.info().storageVersion();
-        return HttpResponses.json("{\"etcdserver\":\"" + processor.settings().serverVersion()
-                + "\",\"etcdcluster\":\"" + (cluster == null ? "not_decided" : cluster)
-                + "\",\"storage\":\"" + (storage == null ? "unknown" : storage) + "\"}");
+        return HttpResponses.json(
+                processor.info().versionJson(processor.settings().serverVersion()));
     }
 
     private CompletionStage<HttpResponse> completed(HttpRequest request, HttpResponse response) {

@@ -12,6 +12,7 @@ import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.actors.peer.pekkocluster.PekkoConfig;
+import io.actd.actors.peer.transport.PeerPages;
 import io.actd.actors.peer.transport.TcpNetwork;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
@@ -28,13 +29,16 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.MarkerFile;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
+import io.actd.requests.MemberInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -151,7 +155,7 @@ final class NodeInstance {
         listeners.openManagement(cluster);
         try {
             extensions.starting(config.withoutIds());
-            network.listen(Url.texts(config.urls().peers()), this::onPeerRequest);
+            network.listen(Url.texts(config.urls().peers()), this::peerPages, this::onPeerRequest);
         } catch (IOException | UncheckedIOException e) {
             throw StartupException.because(e);
         }
@@ -249,6 +253,15 @@ final class NodeInstance {
                 replyTo -> new Member.ToStartDriver(new StartDriver.Request(request, replyTo)),
                 ASK_TIMEOUT,
                 system.scheduler());
+    }
+
+    private Optional<PeerPages.Content> peerPages() {
+        return Optional.ofNullable(api)
+                .filter(member -> !member.state().members().all().isEmpty())
+                .map(member -> new PeerPages.Content(
+                        member.clusterId(),
+                        member.state().members().toJson(),
+                        MemberInfo.of(member).versionJson(ServerVersion.ETCD)));
     }
 
     private void onOtherIncarnation(List<String> peerUrls) {

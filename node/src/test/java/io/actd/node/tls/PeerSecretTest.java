@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -97,7 +98,7 @@ class PeerSecretTest {
 
     private String listen(String scheme, String secrets) throws IOException {
         var url = scheme + "://127.0.0.1:" + port;
-        network(secrets).listen(List.of(url), request -> {
+        network(secrets).listen(List.of(url), Optional::empty, request -> {
             served.incrementAndGet();
             return CompletableFuture.completedFuture(ClusterInfoResponse.getDefaultInstance());
         });

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -70,7 +71,7 @@ class PeerTlsTest {
     private void assertAccepted(boolean accepted, String listenUrl, String url, String version) throws Exception {
         try (var server = network("server", version);
                 var client = network("client", version)) {
-            server.listen(List.of(listenUrl), request -> CompletableFuture.completedFuture(RESPONSE));
+            server.listen(List.of(listenUrl), Optional::empty, request -> CompletableFuture.completedFuture(RESPONSE));
             Supplier<ClusterInfoResponse> ask =
                     () -> client.ask(url, ClusterInfoRequest.getDefaultInstance(), TIMEOUT, () -> {})
                             .join();

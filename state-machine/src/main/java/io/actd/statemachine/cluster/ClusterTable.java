@@ -75,6 +75,11 @@ public final class ClusterTable {
         if (downgrade != null) this.downgradeInfo = MemberJson.downgrade(downgrade);
     }
 
+    /** Returns {@link #all} in etcd's JSON (spec OP-79). */
+    public String toJson() {
+        return MemberJson.members(members);
+    }
+
     /** Returns the members in ascending order of their unsigned ids (spec M-1). */
     public List<Member> all() {
         return members;

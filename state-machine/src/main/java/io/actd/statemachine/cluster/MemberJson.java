@@ -28,6 +28,12 @@ final class MemberJson {
         return encode(json);
     }
 
+    static String members(List<Member> members) {
+        return JSON.createArrayNode()
+                .addAll(members.stream().map(MemberJson::toJson).toList())
+                .toString();
+    }
+
     static MemberRegistration registration(byte[] text) {
         var json = parse(RecordCodec.text(text));
         return new MemberRegistration(

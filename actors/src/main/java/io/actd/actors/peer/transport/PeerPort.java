@@ -17,6 +17,7 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.AbstractSniHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts the connections of other members, and reads their handshake requests. Artery's connections go to the
- * {@link ArteryRelay}.
+ * {@link ArteryRelay}, and HTTP requests to a {@link PeerHttpHandler}.
  *
  * <pre>
  *   Dialer                        PeerPort
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Until its handshake is complete, a connection is limited in time and bytes, and counts toward
- * {@link #MAX_PENDING}.
+ * {@link #MAX_PENDING}. An HTTP connection has these limits until it is closed.
  */
 final class PeerPort {
     /** "actd" in ASCII. */
@@ -57,9 +58,12 @@ final class PeerPort {
     /** Each of 32 members may open two channels, two connections of Artery and a request at once. */
     static final int MAX_PENDING = 160;
 
+    static final String OTHER_PROTOCOL = "not the peer protocol of actd";
+
     private final PeerIo io;
     private final TlsProvider tls;
     private final ArteryRelay relay;
+    private final PeerPages pages;
     private final RateLimitedLogger log;
     private final BiConsumer<Channel, HandshakeRequest> onRequest;
     private final ConnectionLimiter pending = new ConnectionLimiter(MAX_PENDING);
@@ -71,11 +75,13 @@ final class PeerPort {
             PeerIo io,
             TlsProvider tls,
             ArteryRelay relay,
+            PeerPages pages,
             RateLimitedLogger log,
             BiConsumer<Channel, HandshakeRequest> onRequest) {
         this.io = io;
         this.tls = tls;
         this.relay = relay;
+        this.pages = pages;
         this.log = log;
         this.onRequest = onRequest;
     }
@@ -255,8 +261,13 @@ final class PeerPort {
                     relay.attach(channel, artery);
                     context.pipeline().remove(this);
                 });
+            } else if (PeerHttpHandler.isPreface(preface)) {
+                var handler = new PeerHttpHandler(
+                        pages, tls.secret(), reason -> logRejection(channel.remoteAddress(), "http", reason));
+                // The codec limits the request line to 4 KiB, and the headers to 8 KiB.
+                context.pipeline().addLast(new HttpServerCodec(), handler).remove(this);
             } else {
-                throw new DecoderException("not the peer protocol of actd");
+                throw new DecoderException(OTHER_PROTOCOL);
             }
         }
 

@@ -86,10 +86,13 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
      * @param directory responds to {@link #ask}; must not block
      * @throws IOException if a URL is malformed or cannot be bound. The message names the first such URL
      */
-    public void listen(List<String> urls, Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> directory)
+    public void listen(
+            List<String> urls,
+            PeerPages pages,
+            Function<ClusterInfoRequest, CompletionStage<ClusterInfoResponse>> directory)
             throws IOException {
         var relay = new ArteryRelay(io, cluster, tls);
-        var port = new PeerPort(io, tls, relay, log, (channel, request) -> {
+        var port = new PeerPort(io, tls, relay, pages, log, (channel, request) -> {
             switch (request.getPurposeCase()) {
                 case OPEN_CHANNEL -> onOpenChannel(channel, request.getOpenChannel());
                 case CLUSTER_INFO ->

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** Foreign clients connect to the peer port of member 2. After each test, member 1 must still reach it. */
@@ -127,11 +129,20 @@ class PeerPortTest {
     @Test
     void otherProtocolOrLongFrameBeforeTheHandshake_isClosed() throws Exception {
         var idle = connect();
-        assertClosed(connect("GET / HTTP/1.1\r\n".getBytes(US_ASCII)), idle);
+        assertClosed(connect("other protocol".getBytes(US_ASCII)), idle);
+        assertClosed(connect(("GET /members HTTP/1.1\r\nA: " + "a".repeat(9000)).getBytes(US_ASCII)), idle);
         assertClosed(connect(PREFACE, length(FrameDecoder.SMALL_FRAME_BYTES + 1)), idle);
         assertClosed(connect(PREFACE, length(-1)), idle);
         assertClosed(connect(PREFACE, length(0)), idle);
         assertClosed(connect(arteryFrameOf(ArteryRelay.MAX_FRAME_BYTES + 1)), idle);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET /members?a=b, 503", "POST /members, 405", "GET /raft, 404", "GET, 400"})
+    void httpRequestThatCannotBeServed_getsOneError(String request, int status) throws Exception { // spec OP-79
+        var socket = connect((request + " HTTP/1.1\r\n\r\n").repeat(2).getBytes(US_ASCII));
+        var response = new String(socket.getInputStream().readAllBytes(), US_ASCII);
+        assertEquals(0, response.lastIndexOf("HTTP/1.1 " + status), response);
     }
 
     @Test

@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -113,7 +114,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
                         .and(new EventLoopSetup()));
         transport = opened.join();
         try {
-            network.listen(List.of(url), request -> new CompletableFuture<>());
+            network.listen(List.of(url), Optional::empty, request -> new CompletableFuture<>());
         } catch (IOException e) {
             close();
             throw new UncheckedIOException(e);
