@@ -36,6 +36,7 @@ final class PortSettings {
     final int maxStreams;
     final int idleFramesPerSecond;
     final Duration idleTimeout; // zero for none
+    final Duration tlsFirstByteTimeout;
     final Duration requestTimeout;
     final Duration pingInterval; // zero for no pings
     final Duration pingTimeout;
@@ -59,6 +60,7 @@ final class PortSettings {
         maxStreams =
                 (int) Math.min(limits.maxConcurrentStreams(), Math.max(MIN_STREAMS, memoryBytes / BYTES_PER_STREAM));
         idleFramesPerSecond = config.getInt("idle-frames-per-second");
+        tlsFirstByteTimeout = config.getDuration("tls-first-byte-timeout");
         requestTimeout = config.getDuration("request-receive-timeout");
         var keepAlive = limits.keepAlive();
         pingInterval = keepAlive.interval();

@@ -13,6 +13,8 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses TLS or plaintext by the first byte, and then HTTP/2 or HTTP/1 by ALPN or by the first bytes. */
@@ -28,6 +30,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** Null unless this detector sits behind TLS. */
     private final @Nullable SslHandler secure;
 
+    private @Nullable Future<?> firstByteTimer;
+
     ProtocolDetector(ClientConnection connection) {
         this(connection, null);
     }
@@ -35,6 +39,18 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private ProtocolDetector(ClientConnection connection, @Nullable SslHandler secure) {
         this.connection = connection;
         this.secure = secure;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        if (secure != null || connection.port.endpoint.plaintext()) return;
+        long nanos = connection.port.settings.tlsFirstByteTimeout.toNanos();
+        firstByteTimer = context.executor().schedule(() -> context.close(), nanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext context) {
+        if (firstByteTimer != null) firstByteTimer.cancel(false);
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.actd.requests.memory.ClientMemory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
@@ -83,6 +84,26 @@ class ClientPortTest {
         assertTrue(get(new Socket("127.0.0.1", port)).contains("etcdserver"));
         assertTrue(get(certificates.client("").getSocketFactory().createSocket("127.0.0.1", port))
                 .contains("etcdserver"));
+    }
+
+    @Test
+    void silentConnectionOnTlsPort_isClosedUnlikeAnOlderOneThatHasBegun(@TempDir Path dir)
+            throws Exception { // spec OP-117
+        var options = new TestServer.Options();
+        options.settings = "actd.api.tls-first-byte-timeout = 2 s";
+        var endpoint = new ListenEndpoint(ANY_PORT, false, certificates.server(false), StatusGate.unrestricted());
+        try (var server = TestServer.start(dir, options)) {
+            var port = server.api().bind(endpoint, TrafficType.ALL);
+            try (var begun = new Socket("127.0.0.1", port.port())) {
+                begun.getOutputStream().write(22); // the first byte of a ClientHello
+                try (var silent = new Socket("127.0.0.1", port.port())) {
+                    silent.setSoTimeout(50_000);
+                    assertEquals(-1, silent.getInputStream().read());
+                }
+                begun.setSoTimeout(1);
+                assertThrows(SocketTimeoutException.class, begun.getInputStream()::read);
+            }
+        }
     }
 
     @Test
