@@ -22,6 +22,7 @@ public record HealthReport(Health measured, Set<Problem> problems) {
         }
         var problems = EnumSet.allOf(Problem.class);
         problems.removeIf(problem -> (health.getProblems() & problem.bit) == 0);
+        if (problems.size() < Integer.bitCount(health.getProblems())) problems.add(Problem.UNKNOWN);
         return new HealthReport(health, problems);
     }
 

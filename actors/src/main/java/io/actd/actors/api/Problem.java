@@ -22,6 +22,8 @@ public enum Problem {
     FAR_BEHIND(9, "its store is far behind", EtcdError.MEMBER_BEHIND),
     /** Its store or its WAL keeps it from applying any of the committed entries. */
     STALLED(10, "its store has stalled", EtcdError.MEMBER_BEHIND),
+    /** A peer of a later release has announced a problem that this one lacks. It is assumed not to serve. */
+    UNKNOWN(31, "it has an unknown problem", EtcdError.STORE_CORRUPT),
     /** Only the reads that need the damaged file fail. */
     DAMAGED_TABLE(11, "its store is corrupt", null),
     /** It has less free space than {@code --disk-reserve-bytes}. */

@@ -261,6 +261,7 @@ public final class FitnessPolicy {
         double announced = duration(Condition.DAMAGE_ANNOUNCED, true);
         long sources = peers.count(peer -> !peer.problems().contains(CORRUPT)
                 && !peer.problems().contains(DAMAGED_TABLE)
+                && !peer.problems().contains(Problem.UNKNOWN)
                 && peer.measured().getAppliedIndex() >= own.sourceIndex()
                 && Math.abs(age(peer.measured().getEchoNanos())) < announced);
         if (sources > 0) return Repair.REPLACE;

@@ -121,7 +121,7 @@ class FitnessPolicyTest {
         var situation = role + " " + own + " beside " + theirs;
         if (theirs.isFault() || role != Role.LEADER) assertNull(verdict.handover(), situation);
         if (role == Role.REPLICA) assertEquals(Verdict.Alarm.KEEP, verdict.alarm(), situation);
-        if (theirs == Problem.CORRUPT || theirs == Problem.DAMAGED_TABLE) {
+        if (theirs == Problem.CORRUPT || theirs == Problem.DAMAGED_TABLE || theirs == Problem.UNKNOWN) {
             assertNotEquals(Verdict.Repair.REPLACE, verdict.repair(), situation);
         }
         if (theirs.error() != null) assertFalse(verdict.fitness().has(Problem.STALLED), situation);
@@ -172,6 +172,16 @@ class FitnessPolicyTest {
         }
         assertFalse(
                 HealthReport.decode(Health.newBuilder().setUnfit(true).build()).serves(), "a peer of release 0.4.0");
+    }
+
+    @Test
+    void problemOfALaterRelease_countsAsAFault() {
+        var announced = report("NO_LEADER").encode();
+        var peer = HealthReport.decode(
+                announced.setProblems(announced.getProblems() | (1 << 30)).build());
+        assertEquals(Set.of(Problem.UNKNOWN, Problem.NO_LEADER), peer.problems());
+        assertTrue(peer.isUnfit());
+        assertFalse(peer.serves());
     }
 
     private String after(double seconds, Role role, String own, String peers) {
