@@ -131,7 +131,7 @@ max-snapshots: uint
 max-txn-ops: uint
 max-wals: uint
 memory-mlock: bool
-metrics: [basic, extensive]
+metrics: string
 name: string
 peer-auto-tls: bool
 peer-cert-allowed-cn: list

@@ -46,12 +46,16 @@ public interface Flags {
         }
     }
 
-    /** Returns the URLs in a flag such as {@code --initial-cluster}, by member name; empty if the value is empty. */
+    /**
+     * Returns the URLs in a flag such as {@code --initial-cluster}, by member name; empty if the value is empty.
+     *
+     * @throws IllegalArgumentException if the value is malformed
+     */
     default Map<String, List<Url>> urlMap(String name) {
         try {
             return Url.parseMap(text(name));
         } catch (BadValueException e) {
-            throw new IllegalStateException("--" + name + " was not checked", e);
+            throw new IllegalArgumentException("--" + name + " is malformed: " + e.getMessage(), e);
         }
     }
 }

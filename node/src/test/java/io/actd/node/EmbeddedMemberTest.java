@@ -157,6 +157,19 @@ class EmbeddedMemberTest {
     }
 
     @Test
+    @Tag("slow")
+    void restartWithMistakesThatEtcdAccepts_serves() throws Exception { // spec OP-32, FM-43
+        var peer = "http://127.0.0.1:" + Ports.free();
+        var flags = new HashMap<>(flags("m1", peer, "m1=" + peer));
+        Actd.start(flags).close();
+        assertTrue(Files.isRegularFile(dir.resolve("m1/member/snap/db")));
+        flags.putAll(Map.of("initial-cluster", "m1", "metrics", "all", "max-txn-ops", "0"));
+        try (var member = Actd.start(flags)) {
+            assertEquals(1, member.clientUrls().size());
+        }
+    }
+
+    @Test
     void etcdDataDir_isRejectedAndUnchanged() throws Exception {
         var store = Files.createDirectories(dir.resolve("m1/member/snap")).resolve("db");
         Files.createFile(store);

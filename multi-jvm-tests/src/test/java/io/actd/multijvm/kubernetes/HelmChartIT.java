@@ -87,7 +87,7 @@ class HelmChartIT {
             flags.discovery-srv=example.com                      | flags.discovery-srv conflicts
             flags.quota-backend-byte=1                           | flags.quota-backend-byte is not a flag of actd
             flags.logLevel=debug                                 | flags.logLevel is not a flag of actd
-            flags.metrics=extensiv                               | must be one of basic, extensive
+            flags.backend=rocks                                  | must be one of auto, leveldb, rocksdb
             flags.quota-backend-bytes=8Gi                        | must be a value of type int
             flags.corrupt-check-time=30                          | must be a value of type duration
             flags.pre-vote=yes                                   | must be a value of type bool

@@ -267,14 +267,12 @@ public final class ConfigValidator {
     }
 
     /**
-     * Rejects limits that would fail every request, or admit requests too large to send to a peer. etcd does not check
-     * them.
+     * Rejects a request limit of 0, with which etcd never becomes ready, or one that admits requests too large to send
+     * to a peer.
      */
     private void checkLimits() throws ConfigException {
-        for (var flag : List.of("max-txn-ops", "max-request-bytes")) {
-            if (settings.number(flag) == 0) throw new ConfigException("--" + flag + " must be >0 (set to 0)");
-        }
         var request = settings.number("max-request-bytes");
+        if (request == 0) throw new ConfigException("--max-request-bytes must be >0 (set to 0)");
         if (request > PeerMessage.MAX_COMMAND_BYTES) {
             throw new ConfigException("--max-request-bytes must be at most " + PeerMessage.MAX_COMMAND_BYTES
                     + " (set to " + request + ")");
@@ -327,16 +325,19 @@ public final class ConfigValidator {
         }
     }
 
-    /**
-     * Warns about the default name, an invalid bcrypt cost and a very large request limit (V20, spec operations.md
-     * §2.1).
-     */
+    /** Warns about values that etcd accepts, but that are probably mistakes (V20, spec operations.md §2.1). */
     private void warnAboutValues() {
         if (settings.text("name").equals("default")) {
             log.atWarn()
                     .addKeyValue("name", "default")
                     .addArgument(TerminalText.HIDDEN) // it would greet everybody who runs actd without flags
                     .log("the member has the default name, set --name to tell members apart");
+        }
+        if (settings.number("max-txn-ops") == 0) {
+            log.warn("--max-txn-ops=0 rejects every transaction that is not empty");
+        }
+        if (!List.of("", "basic", "extensive").contains(settings.text("metrics"))) {
+            log.atWarn().addKeyValue("metrics", settings.text("metrics")).log("unknown level of metrics; using basic");
         }
         var cost = settings.number("bcrypt-cost");
         if (cost < 4 || cost > 31) {

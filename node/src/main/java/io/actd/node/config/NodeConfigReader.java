@@ -1,5 +1,6 @@
 package io.actd.node.config;
 
+import org.slf4j.LoggerFactory;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
@@ -171,12 +172,23 @@ record NodeConfigReader(FlagValues flags) {
         // etcd cannot tell its default from a flag that repeats it, and sample files do repeat it.
         var isEtcdDefault =
                 flags.text("initial-cluster").equals("default=http://localhost:2380") && !name.equals("default");
-        if (flags.isSet("initial-cluster") && !isEtcdDefault) return flags.urlMap("initial-cluster");
+        if (flags.isSet("initial-cluster") && !isEtcdDefault) return givenMembers(walDir);
         var own = urls().advertisedPeers();
         var domain = flags.text("discovery-srv");
         // A member that has a WAL restarts without DNS.
         if (domain.isEmpty() || Wal.exists(new SystemDisk(), walDir)) return Map.of(name, own);
         return SrvRecords.initialMembers(domain, flags.text("discovery-srv-name"), name, own);
+    }
+
+    /** Parses {@code --initial-cluster}. A member that has a WAL restarts even if it is malformed (spec OP-32). */
+    private Map<String, List<Url>> givenMembers(Path walDir) throws ConfigException {
+        try {
+            return flags.urlMap("initial-cluster");
+        } catch (IllegalArgumentException e) {
+            if (!Wal.exists(new SystemDisk(), walDir)) throw new ConfigException(String.valueOf(e.getMessage()));
+            LoggerFactory.getLogger(NodeConfigReader.class).warn("{}; restarting without it", e.getMessage());
+            return Map.of();
+        }
     }
 
     private static Duration orDefault(Duration given, Duration defaultValue) {

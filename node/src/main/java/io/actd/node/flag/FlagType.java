@@ -65,9 +65,7 @@ public record FlagType(Kind kind, List<String> choices) {
             case URLS -> {
                 if (!value.isEmpty()) Url.parseList(value);
             }
-            case URL_MAP -> {
-                if (!value.isEmpty()) Url.parseMap(value);
-            }
+            case URL_MAP -> {} // checked when it is read, because a restart does not need it
             case GATES -> FeatureGate.parse(value);
             case CHOICE -> {
                 if (!choices.contains(value)) {

@@ -113,6 +113,7 @@ class ConfigValidatorTest {
                 "--feature-gates=LeaseCheckpoint=false,LeaseCheckpointPersist=true|enabling feature gate"
                         + " LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint",
                 // limits
+                "--initial-cluster=a|--initial-cluster is malformed: empty URL given for \"a\"",
                 "--max-request-bytes=0|--max-request-bytes must be >0 (set to 0)",
                 "--max-request-bytes=267386881|--max-request-bytes must be at most 267386880 (set to 267386881)",
                 // never dropped silently

@@ -11,10 +11,10 @@ public record RequestLimits(int maxRequestBytes, int maxTxnOps, long quotaBytes)
     /** How much a request message may exceed {@code maxRequestBytes}. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
-    /** Throws {@link IllegalArgumentException} unless both maximums are positive. */
+    /** Throws {@link IllegalArgumentException} if a maximum is negative, or the size is 0. */
     public RequestLimits {
         if (maxRequestBytes <= 0) throw new IllegalArgumentException("maxRequestBytes " + maxRequestBytes);
-        if (maxTxnOps <= 0) throw new IllegalArgumentException("maxTxnOps " + maxTxnOps);
+        if (maxTxnOps < 0) throw new IllegalArgumentException("maxTxnOps " + maxTxnOps);
     }
 
     /** Returns the size of the largest message that is accepted from a client. */
