@@ -1,6 +1,5 @@
 package io.actd.node.config;
 
-import org.slf4j.LoggerFactory;
 import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
@@ -31,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.LoggerFactory;
 
 /** Converts validated flag values to a {@link NodeConfig}, and substitutes the defaults that etcd uses for 0. */
 record NodeConfigReader(FlagValues flags) {
@@ -66,7 +66,7 @@ record NodeConfigReader(FlagValues flags) {
                 flags.urls("listen-client-http-urls"),
                 flags.urls("listen-metrics-urls"),
                 flags.urls("listen-management-urls"),
-                flags.urls("initial-advertise-peer-urls"),
+                flags.advertisedPeerUrls(),
                 flags.urls("advertise-client-urls"));
     }
 

@@ -4,8 +4,6 @@ import io.actd.extensions.BadValueException;
 import io.actd.protocol.Suggestions;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -98,7 +96,9 @@ public final class ConfigFile {
             }
             if (root instanceof Map<?, ?> map) config.readMap("", map);
             if (!config.settings.isSet("advertise-client-urls")) {
-                config.set("advertise-client-urls", config.defaultAdvertisedClientUrl());
+                config.set(
+                        "advertise-client-urls",
+                        config.settings.defaultAdvertisedUrl("listen-client-urls", "advertise-client-urls"));
             }
             return config.settings;
         } catch (NoSuchFileException e) {
@@ -124,22 +124,6 @@ public final class ConfigFile {
         var loading = new LoaderOptions();
         var dumping = new DumperOptions();
         return new Yaml(new SafeConstructor(loading), new Representer(dumping), dumping, loading, resolver);
-    }
-
-    /**
-     * Returns the client URL to advertise if the file names none. As in etcd, a member that listens on all addresses
-     * advertises the address of its default route.
-     */
-    private String defaultAdvertisedClientUrl() {
-        var listen = settings.urls("listen-client-urls").getFirst();
-        var localhost = table.get("advertise-client-urls").defaultValue();
-        if (!listen.host().equals("0.0.0.0")) return localhost;
-        try (var socket = new DatagramSocket()) {
-            socket.connect(new InetSocketAddress("203.0.113.1", 9)); // sends nothing; RFC 5737 reserves the address
-            return listen.scheme() + "://" + socket.getLocalAddress().getHostAddress() + ":" + listen.port();
-        } catch (IOException noRoute) {
-            return localhost;
-        }
     }
 
     private void readMap(String path, Map<?, ?> map) throws ConfigException {

@@ -5,6 +5,7 @@ import io.actd.extensions.BadValueException;
 import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
+import io.actd.extensions.Url;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.node.extension.Extensions;
 import io.actd.persistence.environment.Clock;
@@ -14,6 +15,9 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.GoDuration;
 import io.actd.requests.service.RpcMethods;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -76,6 +80,36 @@ public final class FlagValues implements Flags {
             throw new ConfigException(String.valueOf(e.getMessage()));
         }
         return copy;
+    }
+
+    /**
+     * Returns the URL to advertise if none is set. As in etcd, a member that listens on all addresses advertises the
+     * address of its default route.
+     */
+    String defaultAdvertisedUrl(String listenFlag, String advertiseFlag) {
+        var urls = urls(listenFlag);
+        var localhost = table.get(advertiseFlag).defaultValue();
+        if (urls.isEmpty() || !urls.getFirst().host().equals("0.0.0.0")) return localhost;
+        var listen = urls.getFirst();
+        try (var socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress("203.0.113.1", 9)); // sends nothing; RFC 5737 reserves the address
+            return listen.scheme() + "://" + socket.getLocalAddress().getHostAddress() + ":" + listen.port();
+        } catch (IOException noRoute) {
+            return localhost;
+        }
+    }
+
+    /**
+     * Returns the peer URLs to advertise. The default stays {@code localhost} if {@code --initial-cluster} names that.
+     */
+    public List<Url> advertisedPeerUrls() {
+        var flag = "initial-advertise-peer-urls";
+        if (isSet(flag) || text("initial-cluster").contains(text(flag))) return urls(flag);
+        try {
+            return Url.parseList(defaultAdvertisedUrl("listen-peer-urls", flag));
+        } catch (BadValueException noAddress) {
+            return urls(flag);
+        }
     }
 
     /** Returns the mode with which an extension replaces manual membership; empty if none does. */

@@ -204,4 +204,15 @@ class ConfigFileTest {
         assertTrue(errorOf("- a").contains("a map of settings is expected"));
         assertTrue(errorOf("name: [").startsWith("config file "));
     }
+
+    @Test
+    void listenersOnAllAddresses_peersGetTheSameHostAsClients() throws Exception {
+        var listeners = "listen-peer-urls: http://0.0.0.0:2380\nlisten-client-urls: http://0.0.0.0:2379\n";
+        var settings = read(listeners);
+        assertEquals(
+                settings.urls("advertise-client-urls").getFirst().host(),
+                settings.advertisedPeerUrls().getFirst().host());
+        var local = read(listeners + "initial-cluster: default=http://localhost:2380");
+        assertEquals("localhost", local.advertisedPeerUrls().getFirst().host());
+    }
 }
