@@ -14,10 +14,6 @@ import org.jspecify.annotations.Nullable;
  * when the leader is silent.
  */
 final class Follower extends Role {
-    /**
-     * A forwarded read can take three round trips: one to the leader, the heartbeat round in flight, and its own round.
-     */
-    private static final int READ_ELECTION_TIMEOUTS = 2;
 
     /** The time that each voter gets to win after the leader has gone down, before the next one campaigns. */
     private static final int TICKS_PER_CANDIDATE = 2;
@@ -58,7 +54,7 @@ final class Follower extends Role {
     @Override
     Role tick() {
         elapsedTicks++;
-        reads.tick(READ_ELECTION_TIMEOUTS * state.config().electionTicks(), this::dropRead);
+        if (reads.tick(state.config().electionTicks())) requestReadIndex();
         if (leader != 0 && !hasCurrentLeader() && state.config().preVote()) return onLeaderDown(false);
         // A member without a store lets the others campaign first. It must campaign too, because its log may be the
         // longest. Without pre-votes it cannot wait, because each of their attempts would restart its timer.
@@ -111,10 +107,10 @@ final class Follower extends Role {
                             state, true); // thesis §3.10: no pre-vote, because the leader requested it
                 }
             }
-            case Message.ReadIndexResponse response -> {
-                Long readId = reads.complete(response.readId());
-                if (readId != null) state.releaseRead(new Effect.ReadReady(readId, response.readIndex()));
-            }
+            case Message.ReadIndexResponse response ->
+                reads.complete(
+                        response.readId(),
+                        readId -> state.releaseRead(new Effect.ReadReady(readId, response.readIndex())));
             // Meant for a candidate or a leader. The sender of a proposal or a read still believes that this member is
             // the leader; the request is retried.
             case Message.RequestVoteResponse ignored -> {}
@@ -323,8 +319,13 @@ final class Follower extends Role {
         if (leader == 0) {
             dropRead(readId);
         } else {
-            state.send(new Message.ReadIndexRequest(state.self(), leader, state.currentTerm(), reads.register(readId)));
+            reads.register(readId, this::dropRead);
+            requestReadIndex();
         }
+    }
+
+    private void requestReadIndex() {
+        state.send(new Message.ReadIndexRequest(state.self(), leader, state.currentTerm(), reads.newestNumber()));
     }
 
     private void dropRead(long readId) {

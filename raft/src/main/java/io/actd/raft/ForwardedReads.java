@@ -1,53 +1,59 @@
 package io.actd.raft;
 
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads for which a follower has requested a read index from its leader (thesis §6.4). Bounded by the caller's
- * admission limit and by a timeout.
+ * Reads for which a follower has requested a read index from its leader (thesis §6.4). A response also completes all
+ * earlier reads, because its request was sent after they had arrived. So only the newest request needs to be repeated
+ * if a message may be lost, and a late response still counts.
  *
  * <p>Messages identify a read by a sequence number with a random start, because read ids restart with each process.
  * Otherwise a delayed response for the previous process could complete a new read with an index that is too low.
  */
 final class ForwardedReads {
-    private record PendingRead(long readId, long atTick) {}
+    /** Beyond this number, the oldest reads are dropped. */
+    static final int MAX_PENDING = 1 << 16;
 
-    private final SequencedMap<Long, PendingRead> byNumber = new LinkedHashMap<>();
+    /**
+     * The IDs of the reads, oldest first. Their sequence numbers are consecutive, and end before {@link #nextNumber}.
+     */
+    private final Queue<Long> readIds = new ArrayDeque<>();
+
     private long nextNumber;
-    private long ticks;
+    private int ticksSinceRequest;
 
     ForwardedReads(long firstNumber) {
         this.nextNumber = firstNumber;
     }
 
-    /** Registers a read and returns the sequence number to send to the leader. */
-    long register(long readId) {
-        long number = nextNumber++;
-        byNumber.put(number, new PendingRead(readId, ticks));
-        return number;
+    /** Registers a read, for which the caller must request {@link #newestNumber}. */
+    void register(long readId, LongConsumer onDropped) {
+        if (readIds.size() == MAX_PENDING) onDropped.accept(readIds.remove());
+        readIds.add(readId);
+        nextNumber++;
+        ticksSinceRequest = 0;
     }
 
-    /** Removes the read with this sequence number and returns its id; null if it is unknown or was aborted. */
-    @Nullable
-    Long complete(long number) {
-        PendingRead read = byNumber.remove(number);
-        return read == null ? null : read.readId();
+    /** Returns the sequence number of the last read that was registered. */
+    long newestNumber() {
+        return nextNumber - 1;
     }
 
-    /** Advances one tick, and drops the reads that have waited for {@code timeoutTicks}. */
-    void tick(int timeoutTicks, LongConsumer onDropped) {
-        ticks++;
-        while (!byNumber.isEmpty() && ticks - byNumber.firstEntry().getValue().atTick() >= timeoutTicks) {
-            onDropped.accept(byNumber.pollFirstEntry().getValue().readId());
-        }
+    /** Removes the read with this sequence number and all earlier ones. An unknown number removes none. */
+    void complete(long number, LongConsumer onCompleted) {
+        long laterReads = newestNumber() - number;
+        while (laterReads >= 0 && readIds.size() > laterReads) onCompleted.accept(readIds.remove());
+    }
+
+    /** Advances one tick, and returns whether the newest request must be repeated now. */
+    boolean tick(int repeatTicks) {
+        return !readIds.isEmpty() && ++ticksSinceRequest % repeatTicks == 0;
     }
 
     /** Drops all reads. */
     void abortAll(LongConsumer onDropped) {
-        byNumber.values().forEach(read -> onDropped.accept(read.readId()));
-        byNumber.clear();
+        while (!readIds.isEmpty()) onDropped.accept(readIds.remove());
     }
 }

@@ -10,6 +10,7 @@ import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.raft.Message.Heartbeat;
 import io.actd.raft.Message.HeartbeatResponse;
 import io.actd.raft.invariant.Invariant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -369,7 +370,7 @@ class SnapshotAndReadTest {
     }
 
     @Test
-    void followerRead_isDroppedOnNoLeaderOrLeaderChangeOrTimeout() {
+    void followerRead_isDroppedOnNoLeaderOrLeaderChange() {
         assertEquals(
                 1,
                 SingleNodeFixture.inTerm(1)
@@ -379,13 +380,27 @@ class SnapshotAndReadTest {
         var changed = SingleNodeFixture.inTerm(1);
         changed.receive(changed.heartbeat(0)).on(new Event.ReadIndex(7)).receive(new Message.Heartbeat(3, 1, 2, 0, 0));
         assertEquals(1, changed.seen(Effect.ReadDropped.class).size());
-        var silent = SingleNodeFixture.inTerm(1);
-        silent.receive(silent.heartbeat(0)).on(new Event.ReadIndex(7));
-        for (int i = 0; i < 20; i++) { // two election timeouts
-            assertEquals(0, silent.seen(Effect.ReadDropped.class).size());
-            silent.tick(1).receive(silent.heartbeat(0));
-        }
-        assertEquals(1, silent.seen(Effect.ReadDropped.class).size());
+    }
+
+    @Test
+    void responseTakesManyElectionTimeouts_requestIsRepeatedAndAllEarlierReadsComplete() {
+        var node = SingleNodeFixture.inTerm(1);
+        node.receive(node.heartbeat(0)).on(new Event.ReadIndex(7)).on(new Event.ReadIndex(8));
+        var request = node.lastSent(Message.ReadIndexRequest.class);
+        for (int i = 0; i < 30; i++) node.tick(1).receive(node.heartbeat(0));
+        assertEquals(4, Collections.frequency(node.sent(Message.ReadIndexRequest.class), request));
+
+        node.on(new Event.ReadIndex(9)).receive(new Message.ReadIndexResponse(2, 1, 1, request.readId(), 42));
+        assertEquals(
+                List.of(new Effect.ReadReady(7, 42), new Effect.ReadReady(8, 42)), node.seen(Effect.ReadReady.class));
+    }
+
+    @Test
+    void leaderNeverResponds_oldestReadsAreDropped() {
+        var node = SingleNodeFixture.inTerm(1);
+        node.receive(node.heartbeat(0));
+        for (int id = 0; id <= ForwardedReads.MAX_PENDING; id++) node.on(new Event.ReadIndex(id));
+        assertEquals(List.of(new Effect.ReadDropped(0)), node.seen(Effect.ReadDropped.class));
     }
 
     // Read ids restart with each process. A response for the previous process must not complete a new read.
