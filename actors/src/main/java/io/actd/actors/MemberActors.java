@@ -46,6 +46,7 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.RaftConfig;
+import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.cluster.ConfChanges;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -300,7 +301,8 @@ final class MemberActors {
                         + memory.of(LogMemory.UNFLUSHED).limitBytes()
                         + proposals,
                 change -> ConfChanges.removedMember(change.bytes()),
-                () -> facade.state().members().allows(Feature.FOLLOWER_COMMIT));
+                () -> facade.state().members().allows(Feature.FOLLOWER_COMMIT),
+                CommandPayload::changesOnlyData);
     }
 
     /**

@@ -34,11 +34,20 @@ final class AnnouncedIndex {
         return state.membership().isVoter(peer) ? index : 0;
     }
 
-    /** Advances to the durable index if any two voters are a majority. Only the leader commits a conf change. */
+    /**
+     * Advances to the durable index if any two voters are a majority. Only the leader commits a conf change, or an
+     * entry that {@link RaftConfig#mayAnnounce} excludes.
+     */
     void advance(long uncommittedBytes) {
         if (state.membership().quorum() != 2) return;
         if (state.hasUnappliedConfChange()) return;
-        if (pausedTicks == 0 && uncommittedBytes <= MAX_UNCOMMITTED_BYTES) index = state.durableIndex();
+        if (pausedTicks > 0 || uncommittedBytes > MAX_UNCOMMITTED_BYTES) return;
+        long durableIndex = state.durableIndex();
+        index = Math.max(index, Math.min(state.commitIndex(), durableIndex));
+        while (index < durableIndex
+                && state.config().mayAnnounce().test(state.log().at(index + 1).payload())) {
+            index++;
+        }
     }
 
     /**

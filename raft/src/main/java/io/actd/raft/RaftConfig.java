@@ -1,6 +1,7 @@
 package io.actd.raft;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -20,6 +21,7 @@ import java.util.function.ToLongFunction;
  * @param removedMember returns the id of the member that a conf change removes from the group, 0 if none
  * @param followersCommit returns whether all members support the announced index, and so a read index that is not
  *     committed yet (ADR 27)
+ * @param mayAnnounce returns whether a follower may commit a normal entry with this payload before the leader does
  */
 public record RaftConfig(
         long self,
@@ -32,7 +34,8 @@ public record RaftConfig(
         long maxUncommittedBytes,
         long maxLogBytes,
         ToLongFunction<Payload> removedMember,
-        BooleanSupplier followersCommit) {
+        BooleanSupplier followersCommit,
+        Predicate<Payload> mayAnnounce) {
     public RaftConfig {
         if (self == 0) throw new IllegalArgumentException("member id must not be 0");
         if (electionTicks < 2) throw new IllegalArgumentException("electionTicks must be >= 2");

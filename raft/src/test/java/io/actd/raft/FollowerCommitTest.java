@@ -109,4 +109,13 @@ class FollowerCommitTest {
                         .raft(1)
                         .announcedIndex());
     }
+
+    @Test
+    void entryThatMustNotBeAnnounced_followersCommitOnlyTheEarlierOnes() {
+        withoutAcknowledgements(group)
+                .propose(2, "a")
+                .propose(2, RaftConfigBuilder.UNANNOUNCED)
+                .propose(2, "b");
+        assertEquals(List.of(1L, 2L, 2L), commitIndices(group));
+    }
 }

@@ -1,9 +1,14 @@
 package io.actd.raft;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.ToLongFunction;
 
 /** Lets a test change single settings of a {@link RaftConfig}. */
 final class RaftConfigBuilder {
+    /** The command that only the leader may commit. */
+    static final String UNANNOUNCED = "revoke";
+
     private final long self;
     private int electionTicks = 10;
     private boolean preVote = true;
@@ -76,6 +81,8 @@ final class RaftConfigBuilder {
                 maxUncommittedBytes,
                 maxLogBytes,
                 removedMember,
-                /* followersCommit= */ () -> true);
+                /* followersCommit= */ () -> true,
+                /* mayAnnounce= */ payload ->
+                        !Arrays.equals(payload.bytes(), UNANNOUNCED.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.InternalRaftRequest.CommandCase;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.RequestHeader;
@@ -11,6 +12,8 @@ import io.actd.raft.Payload;
 import io.actd.statemachine.cluster.V2Entry;
 import io.actd.statemachine.operation.AuthInfo;
 import java.io.IOException;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,15 @@ public final class CommandPayload implements Payload {
 
     /** From this size on, parsing a command again is cheaper for the garbage collector than keeping a second copy. */
     private static final int LARGE_BYTES = 8 << 10;
+
+    private static final Set<CommandCase> DATA_COMMANDS = EnumSet.of(
+            CommandCase.PUT,
+            CommandCase.DELETE_RANGE,
+            CommandCase.TXN,
+            CommandCase.LEASE_GRANT,
+            CommandCase.LEASE_REVOKE,
+            CommandCase.LEASE_CHECKPOINT,
+            CommandCase.AUTHENTICATE);
 
     private final byte[] bytes;
     private final long requestId;
@@ -103,6 +115,24 @@ public final class CommandPayload implements Payload {
             return 0;
         } catch (IOException e) {
             throw unreadable(payload, e);
+        }
+    }
+
+    /**
+     * Returns whether a payload is empty, or changes only keys, leases or tokens. Any other command may change what a
+     * member decides before the log, such as a permission. It does not parse all of the payload, and never throws.
+     */
+    public static boolean changesOnlyData(Payload payload) {
+        try {
+            var in = CodedInputStream.newInstance(payload.bytes());
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                var command = CommandCase.forNumber(WireFormat.getTagFieldNumber(tag));
+                if (command != null) return DATA_COMMANDS.contains(command);
+                in.skipField(tag);
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 
