@@ -270,14 +270,14 @@ final class MemberFacade implements MemberApi {
 
     /** Promotes a learner; only the leader may do this. */
     void promote(long learner, ResponseCallback callback) {
-        proposeChange(new MemberChange.Promote(learner), outcome -> {
+        proposeChange(new MemberChange.Promote(learner), ResponseCallback.of(callback::isAbandoned, outcome -> {
             switch (outcome) {
                 case Outcome.Success ok -> metrics.count(MemberCounter.LEARNERS_PROMOTED, 1);
                 case Outcome.Failure failure ->
                     metrics.learnerNotPromoted(failure.error().text());
             }
             callback.complete(outcome);
-        });
+        }));
     }
 
     @Override

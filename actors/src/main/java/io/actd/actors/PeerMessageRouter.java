@@ -55,7 +55,8 @@ final class PeerMessageRouter implements PeerListener {
                 connections.recordRaftMessage();
                 if (accepts(raft.message())) to.raftNode.tell(new RaftNode.Receive(raft.message()));
             }
-            case PeerMessage.RepeatedProposal(var proposal) -> to.raftNode.tell(new RaftNode.ProposalResent(proposal));
+            case PeerMessage.RepeatedProposal(var proposal, long batchId) ->
+                to.raftNode.tell(new RaftNode.ProposalResent(proposal, batchId));
             case PeerMessage.SnapshotChunk chunk -> to.receiver.tell(new SnapshotReceiver.Chunk(chunk));
             case PeerMessage.Protobuf other -> route(other, to);
         }

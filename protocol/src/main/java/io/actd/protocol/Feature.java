@@ -27,7 +27,12 @@ public enum Feature {
     FOLLOWER_COMMIT(14, "0.5.0"),
 
     /** A cluster can be the standby of another one. */
-    STANDBY(15, "0.5.0");
+    STANDBY(15, "0.5.0"),
+    /**
+     * A follower resends its proposals when the leader asks for that, so the leader may ignore them until then. A
+     * resent batch may lack its first command.
+     */
+    REQUESTED_RESEND(16, "0.6.0");
 
     private final int level;
     private final String since;

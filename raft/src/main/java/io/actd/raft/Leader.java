@@ -255,7 +255,7 @@ final class Leader extends Role {
      * Returns whether a new entry could cost the successor its election: during a transfer, after a demotion and
      * without a store.
      */
-    private boolean isHandingOver() {
+    boolean isHandingOver() {
         return transferTo != 0 || !state.isVoter() || state.isStoreLost();
     }
 

@@ -307,6 +307,11 @@ public final class Raft {
         return role instanceof Leader leader && leader.replication.mayNeedSnapshot(peer);
     }
 
+    /** Returns whether this member leads, but appends no proposal because it is handing over its leadership. */
+    public boolean isHandingOver() {
+        return role instanceof Leader leader && leader.isHandingOver();
+    }
+
     /** Returns whether this member leads, and {@code peer} has reported that it has lost its store. */
     public boolean hasLostStore(long peer) {
         return role instanceof Leader leader && leader.replication.hasLostStore(peer);

@@ -30,8 +30,8 @@ public interface ProposalApi {
      *
      * <p>The command has had no effect if it fails with {@code NOT_CAPABLE}, because the cluster does not allow its
      * {@link CommandPayload#feature feature} yet, or with {@code TOO_MANY_REQUESTS}, because too many commands are
-     * pending here or on the leader. The same holds for {@code PROPOSAL_DROPPED}, and for {@code DEADLINE_EXCEEDED},
-     * which means that no leader was known.
+     * pending here or on the leader. The same holds for {@code CANCELED} and {@code PROPOSAL_DROPPED}, and for
+     * {@code DEADLINE_EXCEEDED}, which means that no leader was known.
      *
      * <p>The outcome is unknown after {@code STOPPED}, {@code TIMEOUT}, {@code TIMEOUT_LEADER_FAIL} and
      * {@code TIMEOUT_CONNECTION_LOST} (spec OP-61, P-8).

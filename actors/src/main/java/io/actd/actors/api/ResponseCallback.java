@@ -6,6 +6,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.statemachine.range.DeferredResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Receives the outcome of a request. Called once, on any thread; must neither block nor throw. */
@@ -18,15 +19,44 @@ public interface ResponseCallback {
      * Makes a request with a new callback, and returns its response. The future fails with {@link RequestException}.
      */
     static <R extends Message> CompletableFuture<R> ask(Consumer<ResponseCallback> request, Class<R> responseType) {
+        return ask(request, responseType, () -> false);
+    }
+
+    /** Like {@link #ask(Consumer, Class)}, for a request that may be {@linkplain #isAbandoned abandoned}. */
+    static <R extends Message> CompletableFuture<R> ask(
+            Consumer<ResponseCallback> request, Class<R> responseType, BooleanSupplier abandoned) {
         var response = new CompletableFuture<R>();
-        request.accept(outcome -> {
+        request.accept(of(abandoned, outcome -> {
             switch (outcome) {
                 case Outcome.Success(var message) -> response.complete(responseType.cast(message));
                 case Outcome.Failure(var error, var detail) ->
                     response.completeExceptionally(new RequestException(error, detail));
             }
-        });
+        }));
         return response;
+    }
+
+    /**
+     * Returns whether nobody waits for the outcome any more. The command is then neither appended nor sent to a leader,
+     * because its client may have written something newer. It fails with {@code CANCELED} if it is certainly in no log.
+     */
+    default boolean isAbandoned() {
+        return false;
+    }
+
+    /** Returns a callback that passes its outcome to {@code onOutcome}, and is abandoned when the supplier says so. */
+    static ResponseCallback of(BooleanSupplier abandoned, Consumer<Outcome> onOutcome) {
+        return new ResponseCallback() {
+            @Override
+            public void complete(Outcome outcome) {
+                onOutcome.accept(outcome);
+            }
+
+            @Override
+            public boolean isAbandoned() {
+                return abandoned.getAsBoolean();
+            }
+        };
     }
 
     /**

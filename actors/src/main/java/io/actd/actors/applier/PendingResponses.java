@@ -91,10 +91,31 @@ public final class PendingResponses {
         return pending.callback;
     }
 
-    /** Records the term in which this command was submitted to the Raft core; 0 if it is no longer submitted. */
-    public void setProposalTerm(long requestId, long term) {
+    /**
+     * Records that a command is about to be appended or sent to the leader of {@code term}. Returns false if that must
+     * not happen, because its request has ended or is {@linkplain ResponseCallback#isAbandoned abandoned}.
+     */
+    public boolean trySubmit(long requestId, long term) {
         var pending = byRequestId.get(requestId);
-        if (pending != null) pending.term = term;
+        if (pending == null) return false;
+        if (pending.callback.isAbandoned()) {
+            complete(requestId, Outcome.failure(EtcdError.CANCELED));
+            return false;
+        }
+        pending.term = term;
+        return true;
+    }
+
+    /** Returns whether this request has ended, or nobody waits for it any more. */
+    public boolean isAbandoned(long requestId) {
+        var pending = byRequestId.get(requestId);
+        return pending == null || pending.callback.isAbandoned();
+    }
+
+    /** Records that this command is no longer submitted to the Raft core. */
+    public void markUnsubmitted(long requestId) {
+        var pending = byRequestId.get(requestId);
+        if (pending != null) pending.term = 0;
     }
 
     /** Returns whether this request is pending and its command was last submitted in {@code term}. */

@@ -248,11 +248,15 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
 
     private void send(long id, PendingRequest call) {
         long leader = member.status().leader();
-        if (leader == 0) return;
+        var reply = call.forward.reply();
+        if (leader == 0 || reply.isAbandoned()) return;
         var request = call.forward.toLeaderRequest(id, member.status().term());
         if (leader == member.memberId()) {
             pending.remove(id);
-            serveLocally(request, Origin.LOCAL, outcome -> onLocalOutcome(call, outcome));
+            serveLocally(
+                    request,
+                    Origin.LOCAL,
+                    ResponseCallback.of(reply::isAbandoned, outcome -> onLocalOutcome(call, outcome)));
             return;
         }
         call.sentTo = leader;

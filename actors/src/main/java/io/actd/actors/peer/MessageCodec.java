@@ -44,10 +44,10 @@ public final class MessageCodec {
     public static Envelope encode(PeerMessage message) {
         return switch (message) {
             case PeerMessage.Raft raft -> encode(raft.message());
-            case PeerMessage.RepeatedProposal(var proposal) ->
+            case PeerMessage.RepeatedProposal(var proposal, long batchId) ->
                 Envelope.newBuilder()
                         .setTerm(proposal.term())
-                        .setRepeatedProposal(encode(proposal))
+                        .setRepeatedProposal(encode(proposal).setBatchId(batchId))
                         .build();
             case PeerMessage.SnapshotChunk m ->
                 Envelope.newBuilder()
@@ -187,7 +187,9 @@ public final class MessageCodec {
                 yield raft(new Message.ReadIndexResponse(from, to, term, m.getReadId(), m.getReadIndex()));
             }
             case REPEATED_PROPOSAL ->
-                new PeerMessage.RepeatedProposal(decode(in.getRepeatedProposal(), from, to, term));
+                new PeerMessage.RepeatedProposal(
+                        decode(in.getRepeatedProposal(), from, to, term),
+                        in.getRepeatedProposal().getBatchId());
             case SNAPSHOT_CHUNK -> {
                 var m = in.getSnapshotChunk();
                 yield new PeerMessage.SnapshotChunk(

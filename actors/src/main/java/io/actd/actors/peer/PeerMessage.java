@@ -3,9 +3,7 @@ package io.actd.actors.peer;
 import com.google.protobuf.ByteString;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Message;
-import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
-import java.util.List;
 
 /**
  * A message between members. One that contains values of the Raft core has a record of its own, because the core does
@@ -59,14 +57,10 @@ public sealed interface PeerMessage {
 
     /**
      * Proposals that were forwarded to the leader before and appear to be lost. The leader must not append them twice.
+     *
+     * @param batchId the request ID of the first command of the first attempt; 0 if that command is still the first
      */
-    record RepeatedProposal(Message.ForwardedProposal proposal) implements PeerMessage {
-        /** Returns true if the payloads fit into one message. Only then are they delivered atomically. */
-        public static boolean fitsOneMessage(List<Payload> payloads) {
-            long bytes = 0;
-            for (var payload : payloads) bytes += payload.bytes().length + Integer.BYTES;
-            return payloads.size() == 1 || bytes <= MAX_FORWARDED_BYTES;
-        }
+    record RepeatedProposal(Message.ForwardedProposal proposal, long batchId) implements PeerMessage {
 
         @Override
         public long from() {

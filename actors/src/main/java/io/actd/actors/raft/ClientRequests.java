@@ -74,7 +74,7 @@ final class ClientRequests {
         if (change.requestId() != 0) pending.complete(change.requestId(), Outcome.failure(error));
     }
 
-    /** Takes the next membership change; null if there is none or it was rejected. */
+    /** Takes the next membership change; null if there is none, or if it was rejected or abandoned. */
     @Nullable
     Event takeConfChange(Raft raft) {
         var next = changes.poll();
@@ -89,7 +89,7 @@ final class ClientRequests {
             fail(next, error);
             return null;
         }
-        pending.setProposalTerm(next.requestId(), raft.currentTerm());
+        if (next.requestId() != 0 && !pending.trySubmit(next.requestId(), raft.currentTerm())) return null;
         return new Event.Propose(Entry.Type.CONF_CHANGE, List.of(next));
     }
 
@@ -138,9 +138,9 @@ final class ClientRequests {
     }
 
     /**
-     * Finds out which of these requests an installed snapshot has left without a response. The leader may still be
-     * holding some of them, or may not have received them. It appends a member's proposals in order, so those that are
-     * still pending after a later no-op will not be applied here. They fail with etcd's error for an unknown outcome.
+     * Finds out which of these requests an installed snapshot has left without a response. The leader may have ignored
+     * some of them, or may not have received them. It appends a member's proposals in order, so those that are still
+     * pending after a later no-op will not be applied here. They fail with etcd's error for an unknown outcome.
      */
     void onResponsesMayBeLost(List<Long> requestIds) {
         var member = dependencies.proposals();
@@ -216,9 +216,10 @@ final class ClientRequests {
         for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
         int lateReads = reads.expire(deadline, EtcdError.TIMEOUT);
         dependencies.metrics().count(MemberCounter.READ_INDEXES_FAILED, lateReads);
-        int proposals = expireChanges(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
+        var unsubmitted = status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED;
+        int proposals = expireChanges(deadline, unsubmitted);
         // Proposals that never reached the Raft core will not be applied (spec LM-1). All others still may be.
-        if (!status.hasLeader()) proposals += batcher.expireProposals(deadline, EtcdError.DEADLINE_EXCEEDED);
+        proposals += batcher.expireProposals(deadline, unsubmitted);
         proposals += pending.expire(deadline, received -> timeouts.classify(received, now, status, membership));
         dependencies.metrics().count(MemberCounter.PROPOSALS_FAILED, proposals);
     }

@@ -1,6 +1,8 @@
 package io.actd.actors.raft;
 
 import io.actd.actors.applier.Applier;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.protocol.Feature;
 import io.actd.raft.Message;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -16,8 +18,7 @@ final class FollowerBehavior extends RoleBehavior {
 
     FollowerBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context, driver);
-        this.forwarded =
-                new ForwardedProposals(dependencies.memberId(), dependencies.pending(), dependencies.peers()::send);
+        this.forwarded = new ForwardedProposals(dependencies.memberId(), dependencies.pending(), this::resend);
     }
 
     @Override
@@ -27,6 +28,8 @@ final class FollowerBehavior extends RoleBehavior {
             when driver.status().hasLeader() -> driver.batcher().add(proposal);
             case RaftNode.Propose(var proposal) -> driver.batcher().hold(proposal);
             case RaftNode.ProposalUnsent(var proposal) -> onUnsent(proposal);
+            case RaftNode.ProposalsRejected rejected
+            when rejected.rejection().getResend() -> forwarded.resendAll(driver.nanoTime());
             case RaftNode.FromApplier report -> onApplierReport(report);
             case RaftNode.Tick tick -> onTick();
             case RaftNode.Shared shared -> driver.on(shared);
@@ -55,7 +58,20 @@ final class FollowerBehavior extends RoleBehavior {
 
     @Override
     void send(Message message) {
-        if (message instanceof Message.ForwardedProposal proposal) forwarded.onSent(proposal, driver.nanoTime());
-        super.send(message);
+        if (!(message instanceof Message.ForwardedProposal batch)) {
+            super.send(message);
+            return;
+        }
+        for (var part : ForwardedProposals.split(batch)) {
+            forwarded.onSent(part, driver.nanoTime());
+            super.send(part);
+        }
+    }
+
+    /** An older leader recognizes a batch only by its first command, and could append any other part of it twice. */
+    private void resend(PeerMessage.RepeatedProposal repeated) {
+        if (repeated.batchId() == 0 || dependencies.state().members().allows(Feature.REQUESTED_RESEND)) {
+            dependencies.peers().send(repeated);
+        }
     }
 }

@@ -2,23 +2,25 @@ package io.actd.actors.raft;
 
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.RepeatedProposal;
 import io.actd.raft.Entry;
 import io.actd.raft.Message.ForwardedProposal;
-import io.actd.raft.Payload;
 import io.actd.statemachine.CommandPayload;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Tracks the proposal batches that a follower has forwarded to the leader and not yet seen applied. A broken connection
- * loses messages silently, so lost batches are resent unchanged. The leader drops duplicates
- * ({@link ProposalDeduplicator}).
+ * loses messages silently, so lost batches are resent, without the commands whose callers have gone. The leader drops
+ * duplicates ({@link ProposalDeduplicator}).
  *
  * <p>The leader appends batches in the order in which they were sent, so a batch is lost if a later one completes
  * first. It is presumed lost if no batch has completed for a second while it waited, and the transport may have lost
@@ -61,9 +63,20 @@ final class ForwardedProposals {
 
     /** Starts tracking a batch that was sent to the leader. */
     void onSent(ForwardedProposal proposal, long nowNanos) {
-        if (proposal.type() == Entry.Type.NORMAL && RepeatedProposal.fitsOneMessage(proposal.payloads())) {
-            batches.addLast(new Batch(proposal, nowNanos));
+        if (proposal.type() == Entry.Type.NORMAL) batches.addLast(new Batch(proposal, nowNanos));
+    }
+
+    /** Splits a batch into parts that each fit into one message, and so are delivered or lost as a whole. */
+    static List<ForwardedProposal> split(ForwardedProposal batch) {
+        var all = batch.payloads();
+        long bytes = 0;
+        for (var payload : all) bytes += payload.bytes().length + Integer.BYTES;
+        if (all.size() == 1 || bytes <= PeerMessage.MAX_FORWARDED_BYTES) return List.of(batch);
+        var parts = new ArrayList<ForwardedProposal>();
+        for (var half : List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()))) {
+            parts.addAll(split(new ForwardedProposal(batch.from(), batch.to(), batch.term(), batch.type(), half)));
         }
+        return parts;
     }
 
     /**
@@ -72,20 +85,24 @@ final class ForwardedProposals {
      */
     List<CommandPayload> reclaim(ForwardedProposal unsent) {
         var ids = new Batch(unsent, 0).requestIds;
-        boolean resent = batches.stream()
-                .anyMatch(batch -> batch.resent && batch.term == unsent.term() && batch.requestIds[0] == ids[0]);
-        return resent ? List.of() : commands(unsent.term(), ids);
+        Predicate<Batch> same = batch -> batch.term == unsent.term() && batch.requestIds[0] == ids[0];
+        if (batches.stream().anyMatch(same.and(batch -> batch.resent))) return List.of();
+        batches.removeIf(same);
+        return commands(unsent.term(), ids);
     }
 
-    /** Returns all these commands, or none if any of them has completed or was proposed in another term. */
+    /** Returns those of the commands that were last proposed in this term. */
     private List<CommandPayload> commands(long term, long[] requestIds) {
         var commands = new ArrayList<CommandPayload>(requestIds.length);
         for (long id : requestIds) {
             var command = pending.retryableCommand(term, id);
-            if (command == null) return List.of();
-            commands.add(command);
+            if (command != null) commands.add(command);
         }
         return commands;
+    }
+
+    private boolean isPending(Batch batch) {
+        return Arrays.stream(batch.requestIds).anyMatch(id -> pending.isProposedIn(batch.term, id));
     }
 
     /** Resends lost batches. The predicate is {@link io.actd.actors.peer.PeerTransport#mayHaveLost}. */
@@ -94,7 +111,7 @@ final class ForwardedProposals {
         var lost = new ArrayList<Batch>();
         for (var newestFirst = batches.descendingIterator(); newestFirst.hasNext(); ) {
             var batch = newestFirst.next();
-            if (batch.term != status.term() || !pending.isProposedIn(batch.term, batch.requestIds[0])) {
+            if (batch.term != status.term() || !isPending(batch)) {
                 newestFirst.remove();
                 laterCompleted = true;
                 lastCompletionNanos = nowNanos;
@@ -116,14 +133,18 @@ final class ForwardedProposals {
         for (var batch : batches) resend(batch, nowNanos);
     }
 
+    /**
+     * An abandoned command stays pending, because its first attempt may be in the log, and its call may have to undo
+     * it.
+     */
     private void resend(Batch batch, long nowNanos) {
         var commands = commands(batch.term, batch.requestIds);
-        // Some commands have completed, and the leader would not recognize the others as a repeated batch.
+        commands.removeIf(command -> pending.isAbandoned(command.requestId()));
         if (commands.isEmpty()) return;
         batch.sentNanos = nowNanos;
         batch.resent = true;
-        List<Payload> payloads = List.copyOf(commands);
-        network.accept(
-                new RepeatedProposal(new ForwardedProposal(self, batch.to, batch.term, Entry.Type.NORMAL, payloads)));
+        var proposal = new ForwardedProposal(self, batch.to, batch.term, Entry.Type.NORMAL, List.copyOf(commands));
+        long batchId = batch.requestIds[0];
+        network.accept(new RepeatedProposal(proposal, commands.getFirst().requestId() == batchId ? 0 : batchId));
     }
 }

@@ -4,13 +4,18 @@ import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.lease.Lessor;
+import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.snapshot.SnapshotSender;
 import io.actd.actors.snapshot.SnapshotSenders;
+import io.actd.protocol.Feature;
+import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
 import io.actd.raft.Message;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -20,18 +25,19 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 final class LeaderBehavior extends RoleBehavior {
     private final ProposalDeduplicator deduplicator = new ProposalDeduplicator();
     private final UnappliedLeaseChanges leaseChanges = new UnappliedLeaseChanges();
-    private final HeldProposals held;
+
     private final SnapshotSenders<RaftNode.Command> senders;
     private final HeartbeatMonitor heartbeats;
     private final MessageCoalescer coalescer;
+
+    /** The followers that must be asked to resend their proposals. */
+    private final Set<Long> ignoredFollowers = new TreeSet<>();
 
     LeaderBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context, driver);
         var config = dependencies.config();
         var clock = dependencies.environment().clock();
         var self = context.getSelf();
-        this.held =
-                new HeldProposals(dependencies.raft().maxInflightBytes(), driver.raft()::mayNeedSnapshot, this::append);
         this.senders =
                 new SnapshotSenders<>(context, dependencies.snapshots(), driver.transferIds, RaftNode.FromSender::new);
         this.heartbeats =
@@ -45,8 +51,8 @@ final class LeaderBehavior extends RoleBehavior {
     void handle(RaftNode.Command command) {
         switch (command) {
             case RaftNode.Propose(var proposal) -> driver.batcher().add(proposal);
-            case RaftNode.Receive(Message.ForwardedProposal proposal) -> onForwarded(proposal, false);
-            case RaftNode.ProposalResent(var proposal) -> onForwarded(proposal, true);
+            case RaftNode.Receive(Message.ForwardedProposal proposal) -> onForwarded(proposal, 0, false);
+            case RaftNode.ProposalResent(var proposal, long batchId) -> onForwarded(proposal, batchId, true);
             case RaftNode.Receive(Message.HeartbeatResponse response) -> onHeartbeatResponse(response);
             case RaftNode.Receive(Message.AppendEntriesResponse response) -> onAppendResponse(response);
             case RaftNode.Read read -> onRead(read);
@@ -56,23 +62,44 @@ final class LeaderBehavior extends RoleBehavior {
             case RaftNode.SuccessorsRanked(var voters) -> driver.feed(new Event.SuccessorsRanked(voters));
             case RaftNode.FromWalReader read -> driver.feed(read.read());
             case RaftNode.DelayedMessagesDue due -> coalescer.sendDue();
-            case RaftNode.Tick tick -> onTick();
+            case RaftNode.Tick tick -> driver.tick();
             case RaftNode.Shared shared -> driver.on(shared);
             case RaftNode.ProposalUnsent ofEarlierTerm -> {}
         }
-        if (driver.status().isLeader()) held.release();
+        if (!ignoredFollowers.isEmpty() && driver.status().isLeader()) requestResends();
     }
 
-    private void onForwarded(Message.ForwardedProposal proposal, boolean resent) {
-        if (!deduplicator.accept(proposal, resent)) return;
-        // The cluster may need a membership change, whether or not its proposer ever catches up.
-        if (proposal.type() == Entry.Type.CONF_CHANGE) append(proposal);
-        else held.submit(proposal, driver.nanoTime());
+    /**
+     * Appends a follower's proposals, or ignores them if they would have to wait. They wait at the follower instead,
+     * because only it knows whether their callers give up meanwhile.
+     */
+    private void onForwarded(Message.ForwardedProposal proposal, long batchId, boolean resent) {
+        if (mustWait(proposal.from())
+                && proposal.type() == Entry.Type.NORMAL
+                && dependencies.state().members().allows(Feature.REQUESTED_RESEND)) {
+            ignoredFollowers.add(proposal.from());
+            if (!resent) deduplicator.onIgnored(proposal);
+        } else if (deduplicator.accept(proposal, batchId, resent)) {
+            driver.feed(new Event.Receive(proposal));
+            coalescer.onAwaited(proposal.from(), driver.raft().lastEntry().index());
+        }
     }
 
-    private void append(Message.ForwardedProposal proposal) {
-        driver.feed(new Event.Receive(proposal));
-        coalescer.onAwaited(proposal.from(), driver.raft().lastEntry().index());
+    /**
+     * A follower responds to its client when it applies the entry, and it never applies one that a snapshot contains.
+     */
+    private boolean mustWait(long follower) {
+        return driver.raft().isHandingOver() || driver.raft().mayNeedSnapshot(follower);
+    }
+
+    private void requestResends() {
+        ignoredFollowers.removeIf(follower -> {
+            if (mustWait(follower)) return false;
+            var request = Envelope.newBuilder().setTerm(driver.status().term());
+            request.getProposalsRejectedBuilder().setResend(true);
+            dependencies.peers().send(new PeerMessage.Protobuf(dependencies.memberId(), follower, request));
+            return true;
+        });
     }
 
     private void onHeartbeatResponse(Message.HeartbeatResponse response) {
@@ -110,13 +137,6 @@ final class LeaderBehavior extends RoleBehavior {
         boolean corrupt = driver.raft().hasLostStore(finished.peer());
         dependencies.listener().onEvent(new MemberEvent.SnapshotSent(finished.peer(), finished.delivered(), corrupt));
         driver.feed(new Event.SnapshotSent(finished.peer(), finished.metadata(), finished.delivered()));
-    }
-
-    private void onTick() {
-        if (driver.tick()) {
-            held.expire(
-                    driver.nanoTime() - dependencies.config().requestTimeout().toNanos());
-        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the forwarded proposal batches that the leader has accepted in its term. A follower resends a batch that it
@@ -23,6 +24,9 @@ final class ProposalDeduplicator {
         final LinkedHashSet<Long> accepted = new LinkedHashSet<>();
         /** Batches accepted as resends. Their first attempt may still arrive on an older connection. */
         final Set<Long> acceptedResends = new HashSet<>();
+        /** Batches whose first attempt has arrived and was ignored, so that their resend takes its place. */
+        final LinkedHashSet<Long> ignored = new LinkedHashSet<>();
+
         /** The highest batch id that was evicted. */
         long maxEvictedId = Long.MIN_VALUE;
 
@@ -39,7 +43,7 @@ final class ProposalDeduplicator {
                     || acceptedResends.size() >= MAX_TRACKED_BATCHES) {
                 return false;
             }
-            return acceptedResends.add(batchId);
+            return ignored.remove(batchId) ? accept(batchId) : acceptedResends.add(batchId);
         }
     }
 
@@ -49,15 +53,33 @@ final class ProposalDeduplicator {
     /**
      * Records a batch that a follower has forwarded. Returns false if the batch must not reach the Raft core: it is a
      * duplicate, or belongs to an earlier term.
+     *
+     * @param batchId 0 for the request id of the first command
      */
-    boolean accept(ForwardedProposal batch, boolean resent) {
+    boolean accept(ForwardedProposal batch, long batchId, boolean resent) {
+        var sender = senderOf(batch);
+        long id = batchId != 0 ? batchId : firstRequestId(batch);
+        return sender != null && (resent ? sender.acceptResend(id) : sender.accept(id));
+    }
+
+    /** Records that the first attempt of a batch has arrived, and has not reached the Raft core. */
+    void onIgnored(ForwardedProposal batch) {
+        var sender = senderOf(batch);
+        if (sender == null) return;
+        sender.ignored.add(firstRequestId(batch));
+        if (sender.ignored.size() > MAX_TRACKED_BATCHES) sender.ignored.removeFirst();
+    }
+
+    /** Returns null for a batch of an earlier term. */
+    private @Nullable SenderHistory senderOf(ForwardedProposal batch) {
         if (batch.term() > term) {
             term = batch.term();
             members.clear();
         }
-        if (batch.term() < term) return false;
-        var member = members.computeIfAbsent(batch.from(), any -> new SenderHistory());
-        long batchId = CommandPayload.requestIdOf(batch.payloads().getFirst());
-        return resent ? member.acceptResend(batchId) : member.accept(batchId);
+        return batch.term() < term ? null : members.computeIfAbsent(batch.from(), any -> new SenderHistory());
+    }
+
+    private static long firstRequestId(ForwardedProposal batch) {
+        return CommandPayload.requestIdOf(batch.payloads().getFirst());
     }
 }

@@ -260,18 +260,24 @@ final class RaftDriver {
      * the mailbox.
      */
     RoleBehavior next() {
-        if (status().hasLeader() && !batchScheduled && (batcher().hasBatch() || requests.reads.hasBatch())) {
+        if (status().hasLeader() && !batchScheduled && (canSubmitProposals() || requests.reads.hasBatch())) {
             batchScheduled = true;
             context.getSelf().tell(new RaftNode.SubmitBatch());
         }
         return role;
     }
 
+    /** During a handover the proposals wait here and not in the core, which would not drop the abandoned ones. */
+    private boolean canSubmitProposals() {
+        return batcher().hasBatch() && !raft().isHandingOver();
+    }
+
     private void submitBatch() {
         batchScheduled = false;
         if (!status().hasLeader()) return;
-        if (batcher().hasBatch()) {
-            feed(new Event.Propose(Entry.Type.NORMAL, batcher().takeProposals(status.term())));
+        if (canSubmitProposals()) {
+            var proposals = batcher().takeProposals(status.term());
+            if (!proposals.isEmpty()) feed(new Event.Propose(Entry.Type.NORMAL, proposals));
         }
         if (requests.reads.hasBatch()) feed(requests.reads.takeBatch());
     }

@@ -61,7 +61,7 @@ public final class RaftNode extends AbstractMatchingBehavior<RaftNode.Command> {
     public record PeerDown(Event.PeerDown event) implements Shared {}
 
     /** Proposals that a peer forwarded before and presumes lost. */
-    public record ProposalResent(Message.ForwardedProposal proposal) implements ForLeader {}
+    public record ProposalResent(Message.ForwardedProposal proposal, long batchId) implements ForLeader {}
 
     /** Proposals that were to be forwarded to the leader but never left this process. */
     public record ProposalUnsent(Message.ForwardedProposal proposal) implements Command {}

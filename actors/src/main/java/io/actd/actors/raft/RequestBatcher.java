@@ -19,7 +19,7 @@ final class RequestBatcher {
 
     private final PendingResponses pending;
     private final MemberMetrics metrics;
-    private List<Payload> proposals = new ArrayList<>();
+    private List<CommandPayload> proposals = new ArrayList<>();
 
     /** Proposals to add to the batch on the next tick. */
     private final List<CommandPayload> deferred = new ArrayList<>();
@@ -35,7 +35,7 @@ final class RequestBatcher {
 
     /** Holds a proposal until a leader is known (spec LM-1). */
     void hold(CommandPayload command) {
-        pending.setProposalTerm(command.requestId(), 0);
+        pending.markUnsubmitted(command.requestId());
         if (proposals.size() < MAX_HELD) proposals.add(command);
         else reject(command, EtcdError.TOO_MANY_REQUESTS);
     }
@@ -45,7 +45,7 @@ final class RequestBatcher {
      * immediate retries against a full send queue would keep this actor spinning.
      */
     void defer(CommandPayload command) {
-        pending.setProposalTerm(command.requestId(), 0);
+        pending.markUnsubmitted(command.requestId());
         deferred.add(command);
     }
 
@@ -59,11 +59,11 @@ final class RequestBatcher {
         pending.complete(command.requestId(), Outcome.failure(error));
     }
 
-    /** Removes and returns all batched proposals, recording that they are submitted in {@code term}. */
+    /** Empties the batch. Returns the proposals whose callers still wait, which count as submitted in {@code term}. */
     List<Payload> takeProposals(long term) {
-        var taken = proposals;
-        for (var payload : taken) {
-            if (payload instanceof CommandPayload command) pending.setProposalTerm(command.requestId(), term);
+        List<Payload> taken = new ArrayList<>(proposals.size());
+        for (var command : proposals) {
+            if (pending.trySubmit(command.requestId(), term)) taken.add(command);
         }
         proposals = new ArrayList<>(taken.size());
         return taken;
@@ -75,8 +75,7 @@ final class RequestBatcher {
      */
     int expireProposals(long cutoffNanos, EtcdError error) {
         int before = proposals.size();
-        proposals.removeIf(payload ->
-                payload instanceof CommandPayload command && pending.expire(command.requestId(), cutoffNanos, error));
+        proposals.removeIf(command -> pending.expire(command.requestId(), cutoffNanos, error));
         return before - proposals.size();
     }
 

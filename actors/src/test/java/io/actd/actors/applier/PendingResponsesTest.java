@@ -24,7 +24,7 @@ class PendingResponsesTest {
         var command = CommandPayload.of(
                 InternalRaftRequest.newBuilder().setID(requestId).build());
         assertTrue(pending.add(requestId, outcome -> {}, 0, 1, command));
-        pending.setProposalTerm(requestId, term);
+        pending.trySubmit(requestId, term);
         return command;
     }
 
@@ -74,7 +74,7 @@ class PendingResponsesTest {
     @Test
     void termBoundCommand_isNeverRetried() {
         assertTrue(pending.add(1, outcome -> {}, 0, 1, null));
-        pending.setProposalTerm(1, 5);
+        pending.trySubmit(1, 5);
         assertEquals(List.of(), pending.takeLostBefore(9));
     }
 

@@ -1,9 +1,14 @@
 package io.actd.actors.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
 import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.peer.MessageCodec;
+import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.RepeatedProposal;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -18,6 +23,8 @@ import io.actd.statemachine.CommandPayload;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** When a follower resends the proposals that it has forwarded. */
@@ -30,6 +37,7 @@ class ForwardedProposalsTest {
     private final ForwardedProposals forwarded = new ForwardedProposals(2, pending, repeated::add);
 
     private boolean connectionBroke = true;
+    private Set<Long> abandoned = Set.of();
 
     private ForwardedProposal send(long atMillis, long... requestIds) {
         List<Payload> commands = Arrays.stream(requestIds)
@@ -37,8 +45,11 @@ class ForwardedProposalsTest {
                     var command = CommandPayload.of(InternalRaftRequest.newBuilder()
                             .setHeader(RequestHeader.newBuilder().setID(id))
                             .build());
-                    pending.add(id, outcome -> {}, 0, 1, command);
-                    pending.setProposalTerm(id, 5);
+                    ResponseCallback.ask(
+                            callback -> pending.add(id, callback, 0, 1, command),
+                            Message.class,
+                            () -> abandoned.contains(id));
+                    pending.trySubmit(id, 5);
                     return command;
                 })
                 .toList();
@@ -80,10 +91,18 @@ class ForwardedProposalsTest {
     }
 
     @Test
-    void batchPartlyCompleted_isNotResent() {
-        send(5000, 10, 11);
-        done(11);
-        assertEquals(List.of(), resentAt(9000));
+    void callersHaveGone_onlyTheOtherCommandsAreResentUnderTheSameBatchId() {
+        var batch = send(5000, 10, 11, 12);
+        send(5001, 13);
+        abandoned = Set.of(10L, 12L, 13L);
+
+        var resent = resentAt(9000);
+
+        assertEquals(1, resent.size());
+        assertEquals(batch.payloads().subList(1, 2), resent.getFirst().payloads());
+        assertEquals(10, repeated.getFirst().batchId());
+        assertEquals(4, pending.size(), "the first attempts may still be applied");
+        assertEquals(1, resentAt(10_000).size());
     }
 
     @Test
@@ -97,5 +116,19 @@ class ForwardedProposalsTest {
         connectionBroke = false;
         send(5000, 10);
         assertEquals(List.of(), resentAt(9000));
+    }
+
+    @Test
+    void longBatch_isSplitInOrder() {
+        var payloads = Stream.of(500_000, 500_001, 500_002, 1_500_000, 3)
+                .map(size -> Payload.of(new byte[size]))
+                .toList();
+        var sent = new ArrayList<Payload>();
+        for (var part : ForwardedProposals.split(new ForwardedProposal(2, 1, 5, Entry.Type.NORMAL, payloads))) {
+            int bytes = MessageCodec.encode(new PeerMessage.Raft(part)).getSerializedSize();
+            assertTrue(part.payloads().size() == 1 || bytes <= PeerMessage.MAX_FORWARDED_BYTES);
+            sent.addAll(part.payloads());
+        }
+        assertEquals(payloads, sent);
     }
 }

@@ -18,11 +18,14 @@ class ProposalDeduplicatorTest {
     private final ProposalDeduplicator deduplicator = new ProposalDeduplicator();
 
     private boolean accepts(long from, long term, long requestId, boolean resent) {
+        return deduplicator.accept(batch(from, term, requestId), 0, resent);
+    }
+
+    private static ForwardedProposal batch(long from, long term, long requestId) {
         var request = InternalRaftRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setID(requestId))
                 .build();
-        return deduplicator.accept(
-                new ForwardedProposal(from, 1, term, Entry.Type.NORMAL, List.of(CommandPayload.of(request))), resent);
+        return new ForwardedProposal(from, 1, term, Entry.Type.NORMAL, List.of(CommandPayload.of(request)));
     }
 
     @Test
@@ -52,5 +55,20 @@ class ProposalDeduplicatorTest {
         assertFalse(accepts(2, 5, 0, RESENT));
         assertTrue(accepts(2, 5, 0, !RESENT)); // from a process whose clock was set back
         assertTrue(accepts(2, 5, ProposalDeduplicator.MAX_TRACKED_BATCHES + 11, RESENT));
+    }
+
+    @Test
+    void resendLacksTheFirstCommand_isRecognizedByItsBatchId() {
+        assertTrue(accepts(2, 5, 10, !RESENT));
+        assertFalse(deduplicator.accept(batch(2, 5, 11), 10, RESENT));
+    }
+
+    @Test
+    void anyNumberOfBatchesIsIgnored_eachResendIsAcceptedOnce() {
+        for (long id = 1; id <= 2L * ProposalDeduplicator.MAX_TRACKED_BATCHES; id++) {
+            deduplicator.onIgnored(batch(2, 5, id));
+            assertTrue(accepts(2, 5, id, RESENT));
+            assertFalse(accepts(2, 5, id, RESENT));
+        }
     }
 }

@@ -14,10 +14,7 @@ import io.actd.protocol.peer.PeerProto.HandshakeRequest;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest.OpenChannel;
 import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.actd.protocol.peer.PeerProto.Hello;
-import io.actd.raft.Message;
-import io.actd.raft.Payload;
 import io.netty.channel.Channel;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -88,23 +85,8 @@ final class TcpTransport implements PeerTransport {
     public void send(PeerMessage message) {
         var peer = peers.get(message.to());
         if (peer == null) context.metrics().sendFailed(message.to());
-        else if (message.usesPipeline()) split(message).forEach(peer.pipeline()::send);
+        else if (message.usesPipeline()) peer.pipeline().send(message);
         else peer.stream().send(message);
-    }
-
-    /** Splits a long batch of forwarded proposals; the leader accepts or rejects each proposal separately. */
-    static List<PeerMessage> split(PeerMessage message) {
-        if (!(message instanceof PeerMessage.Raft(Message.ForwardedProposal batch))
-                || PeerMessage.RepeatedProposal.fitsOneMessage(batch.payloads())) {
-            return List.of(message);
-        }
-        List<Payload> all = batch.payloads();
-        var parts = new ArrayList<PeerMessage>();
-        for (var half : List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()))) {
-            parts.addAll(split(new PeerMessage.Raft(
-                    new Message.ForwardedProposal(batch.from(), batch.to(), batch.term(), batch.type(), half))));
-        }
-        return parts;
     }
 
     @Override

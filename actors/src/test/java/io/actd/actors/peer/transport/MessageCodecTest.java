@@ -8,16 +8,12 @@ import com.google.protobuf.MessageLite;
 import io.actd.actors.peer.MessageCodec;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.peer.PeerProto.Envelope;
-import io.actd.raft.Entry;
-import io.actd.raft.Message;
-import io.actd.raft.Payload;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.TooLongFrameException;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.concurrent.Semaphore;
@@ -90,21 +86,5 @@ class MessageCodecTest {
     void longestCommand_fitsIntoAFrame() {
         var append = SampleMessages.appendOf(PeerMessage.MAX_COMMAND_BYTES >> 20, 1 << 20);
         assertTrue(MessageCodec.encode(append).getSerializedSize() <= FrameDecoder.MAX_MESSAGE_BYTES);
-    }
-
-    @Test
-    void longBatchOfForwardedProposals_isSplitInOrder() {
-        var payloads = Stream.of(500_000, 500_001, 500_002, 1_500_000, 3)
-                .map(size -> Payload.of(new byte[size]))
-                .toList();
-        var received = new ArrayList<Payload>();
-        for (var part : TcpTransport.split(
-                new PeerMessage.Raft(new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, payloads)))) {
-            var some = ((Message.ForwardedProposal) ((PeerMessage.Raft) part).message()).payloads();
-            assertTrue(some.size() == 1
-                    || MessageCodec.encode(part).getSerializedSize() <= PeerMessage.MAX_FORWARDED_BYTES);
-            received.addAll(some);
-        }
-        assertEquals(payloads, received);
     }
 }

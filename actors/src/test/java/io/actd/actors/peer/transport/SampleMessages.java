@@ -57,7 +57,7 @@ final class SampleMessages {
                 new PeerMessage.SnapshotChunk(1, 2, 55, METADATA, 3, true, ByteString.copyFromUtf8("slice"), 20L << 30),
                 new PeerMessage.SnapshotChunk(1, 2, 55, SnapshotMetadata.NONE, 0, false, ByteString.EMPTY, 0),
                 new PeerMessage.RepeatedProposal(
-                        new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a")))));
+                        new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a"))), 4711));
     }
 
     private static Stream<PeerMessage> protobufMessages() {
