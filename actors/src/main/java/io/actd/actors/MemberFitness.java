@@ -42,6 +42,9 @@ final class MemberFitness {
     /** A restored cluster has raised its version after this many election timeouts, if it can. */
     private static final int VERSION_WAIT = 3;
 
+    /** In election timeouts. A leader that hears nobody steps down before its followers count as cut off. */
+    private static final double UNHEARD_AFTER = 1.5;
+
     private final ActorContext<Member.Command> context;
     private final MemberConfig config;
     private final MemberActors actors;
@@ -115,6 +118,8 @@ final class MemberFitness {
         if (state.store().damage().tableDamage() != null) found.add(Problem.DAMAGED_TABLE);
         if (status.phase() == Phase.STOPPING) found.add(Problem.STOPPING);
         if (!member.status().hasLeader()) found.add(Problem.NO_LEADER);
+        long unheardNanos = member.connections().unheardNanos(member.status().leader());
+        if (unheardNanos > UNHEARD_AFTER * config.electionTimeout().toNanos()) found.add(Problem.CUT_OFF);
         return new FitnessPolicy.Own(
                 role(),
                 state.membership().voters().size(),

@@ -26,6 +26,7 @@ public final class PeerConnections {
     private final Clock clock;
     private final long idleTimeoutNanos;
     private volatile long raftMessageNanos;
+    private volatile long raftResumedNanos;
 
     /**
      * Creates a tracker with no connected peers.
@@ -35,6 +36,7 @@ public final class PeerConnections {
     public PeerConnections(Clock clock, Duration idleTimeout) {
         this.clock = clock;
         this.idleTimeoutNanos = idleTimeout.toNanos();
+        this.raftResumedNanos = clock.nanoTime() - Long.MAX_VALUE / 2;
     }
 
     /** Records that a message of any kind has arrived from this peer, which therefore counts as connected. */
@@ -49,7 +51,25 @@ public final class PeerConnections {
 
     /** Records that a message of Raft has arrived from any peer. */
     public void recordRaftMessage() {
-        raftMessageNanos = clock.nanoTime();
+        long now = clock.nanoTime();
+        if (raftMessageNanos != 0 && now - raftMessageNanos > idleTimeoutNanos / 2) raftResumedNanos = now;
+        raftMessageNanos = now;
+    }
+
+    /** Returns the nanoseconds since messages of Raft last resumed after a silence of half the idle timeout. */
+    public long nanosSinceRaftResumed() {
+        return clock.nanoTime() - raftResumedNanos;
+    }
+
+    /** Returns for how long no message has arrived from this peer, in milliseconds; 0 if none ever has. */
+    public int silenceMillis(long peer) {
+        var known = byPeer.get(peer);
+        return known == null ? 0 : Math.clamp((clock.nanoTime() - known.lastNanos()) / 1_000_000, 0, Integer.MAX_VALUE);
+    }
+
+    /** Returns for how long a peer has not heard this member, as of its last report, in nanoseconds. */
+    public long unheardNanos(long peer) {
+        return healthOf(peer).measured().getSilenceMillis() * 1_000_000L;
     }
 
     /** Returns for how long a follower has not heard its leader, or a leader any follower, in nanoseconds. */

@@ -16,7 +16,7 @@ public enum Problem {
     NO_ROOM_FOR_SNAPSHOT(5, "its disk has no room for a snapshot", EtcdError.MEMBER_NO_SPACE),
     LOW_HEAP(6, "its heap is nearly full", EtcdError.MEMBER_NO_SPACE),
     QUOTA(7, "its store has reached the space quota", EtcdError.MEMBER_NO_SPACE),
-    /** It has no leader, although the other voters may have one. */
+    /** It has no leader that hears it, although the other voters may have one. */
     CUT_OFF(8, "it cannot reach a leader", EtcdError.MEMBER_CUT_OFF),
     /** It applies entries only after their calls have timed out. */
     FAR_BEHIND(9, "its store is far behind", EtcdError.MEMBER_BEHIND),

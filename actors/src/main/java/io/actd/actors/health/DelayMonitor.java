@@ -119,7 +119,8 @@ public final class DelayMonitor extends AbstractTimerBehavior<DelayMonitor.Comma
             var alive = PeerProto.Alive.newBuilder()
                     .setVersion(state.options().version().toString())
                     .addAllPeerUrls(urls)
-                    .setHealth(health.setEchoNanos(delays.echoNanos(peer, now)));
+                    .setHealth(health.setEchoNanos(delays.echoNanos(peer, now))
+                            .setSilenceMillis(member.connections().silenceMillis(peer)));
             if (peer == member.status().leader() && !state.isCorrupt()) {
                 alive.putAllRevisions(new TreeMap<>(state.maintenance().revisionSamples()));
             }

@@ -49,6 +49,12 @@ public final class FitnessPolicy {
     /** A member takes up to 1.2 to notice a silent leader, and its clients should have moved after 2. */
     private static final double CUT_OFF_AFTER = 0.7;
 
+    /** A link is flapping if it has been down for this long twice. The reports of an election arrive sooner. */
+    private static final double FLAP_AFTER = 0.2;
+
+    /** For how long an interruption of the link to the leader is remembered. */
+    public static final int FLAP_MEMORY = 5;
+
     /** A fault that all members have shows in their reports a little later, so a difference must last this long. */
     private static final double DIFFERENT_AFTER = 1.5;
 
@@ -78,7 +84,8 @@ public final class FitnessPolicy {
      * What a member knows about itself.
      *
      * @param voters the number of voters in its cluster
-     * @param found the problems that it has found, apart from those of {@code space}
+     * @param found the problems that it has found, apart from those of {@code space}; with {@code CUT_OFF} if its
+     *     leader does not hear it
      * @param alarmed whether its own alarm NOSPACE is active, or for a learner that of any member
      * @param mayClearAlarm whether an alarm is active that it is responsible for
      * @param sourceIndex what a voter must have applied to replace this member's store; negative if none needs to
@@ -150,9 +157,20 @@ public final class FitnessPolicy {
         double leaderless = duration(Condition.LEADERLESS, problems.contains(NO_LEADER));
         long mayHaveLeader = otherVoters - peers.count(peer -> peer.problems().contains(NO_LEADER));
         // At the end of an election, the reports of the peers can arrive before the first message of the winner.
-        boolean othersMayHaveOne = leaderless >= 0 && mayHaveLeader >= quorum;
-        if (duration(Condition.LEADER_ELSEWHERE, othersMayHaveOne) >= CUT_OFF_AFTER) problems.add(CUT_OFF);
+        boolean outOfTouch = problems.remove(CUT_OFF) || leaderless >= 0;
+        double cutOff = duration(Condition.LEADER_ELSEWHERE, outOfTouch && mayHaveLeader >= quorum);
+        if (cutOff >= (hasJustReconnected(outOfTouch) ? FLAP_AFTER : CUT_OFF_AFTER)) problems.add(CUT_OFF);
         return leaderless;
+    }
+
+    /** Returns whether the member has recently found its leader again. TCP may recover long after a link has. */
+    private boolean hasJustReconnected(boolean outOfTouch) {
+        Long lostNanos = previous.sinceNanos().get(Condition.LEADER_ELSEWHERE);
+        Long foundNanos = previous.sinceNanos().get(Condition.RECONNECTED);
+        if (!outOfTouch && lostNanos != null && age(lostNanos) >= FLAP_AFTER) foundNanos = nowNanos;
+        if (foundNanos == null || age(foundNanos) >= FLAP_MEMORY) return false;
+        sinceNanos.put(Condition.RECONNECTED, foundNanos);
+        return true;
     }
 
     /**

@@ -44,6 +44,7 @@ public record Verdict(
         LEADING,
         LEADERLESS,
         LEADER_ELSEWHERE,
+        RECONNECTED,
         SLOWER,
         SLOW,
         FAST,

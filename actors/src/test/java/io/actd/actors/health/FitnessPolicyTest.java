@@ -51,6 +51,9 @@ class FitnessPolicyTest {
             FOLLOWER | NO_LEADER               | -, -                       | 0.6 | NO_LEADER
             FOLLOWER | NO_LEADER               | down, -                    | 0.8 | CUT_OFF NO_LEADER
             FOLLOWER | NO_LEADER               | down, down                 | 0.8 | CUT_OFF NO_LEADER
+            # The leader does not hear it.
+            FOLLOWER | CUT_OFF                 | -, -                       | 0.6 | -
+            FOLLOWER | CUT_OFF                 | -, -                       | 0.8 | CUT_OFF
             # Slowness counts only in comparison.
             FOLLOWER | cpu=900                 | -, -                       | 2   | -
             FOLLOWER | cpu=900                 | -, -                       | 4   | SLOW_CPU
@@ -131,6 +134,15 @@ class FitnessPolicyTest {
                         .find(problem ->
                                 problem.error() != null && problem != Problem.CUT_OFF && !found.contains(problem)),
                 situation);
+    }
+
+    @Test
+    void linkFlaps_memberIsCutOffSoonerUntilItIsStable() {
+        assertEquals("NO_LEADER", after(0.5, Role.FOLLOWER, "NO_LEADER", "-, -"));
+        assertEquals("-", after(2, Role.FOLLOWER, "-", "-, -"));
+        assertEquals("CUT_OFF NO_LEADER", after(0.4, Role.FOLLOWER, "NO_LEADER", "-, -"));
+        assertEquals("-", after(6, Role.FOLLOWER, "-", "-, -"));
+        assertEquals("NO_LEADER", after(0.5, Role.FOLLOWER, "NO_LEADER", "-, -"));
     }
 
     @Test
