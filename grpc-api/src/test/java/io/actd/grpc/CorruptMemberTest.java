@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.api.CompactionRequest;
-import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.WatchRequest;
@@ -69,14 +67,14 @@ class CorruptMemberTest {
     }
 
     @Test
-    void storeIsCorruptAfterACompaction_quietWatchIsToldItsProgress(@TempDir Path dir) throws Exception { // spec W-38
+    void storeIsCorrupt_watchThatAskedIsToldItsProgress(@TempDir Path dir) throws Exception { // spec W-38
         try (var server = TestServer.start(dir)) {
             var events = new ReceivedResponses<WatchRequest, WatchResponse>();
-            StreamCallsTest.watch(server.channel(), events).onNext(StreamCallsTest.create("quiet"));
+            var create = StreamCallsTest.create("quiet").toBuilder();
+            create.getCreateRequestBuilder().setProgressNotify(true);
+            StreamCallsTest.watch(server.channel(), events).onNext(create.build());
             assertTrue(events.next().getCreated());
             new TestCalls(server).put("other", "v");
-            KVGrpc.newBlockingStub(server.channel())
-                    .compact(CompactionRequest.newBuilder().setRevision(2).build());
 
             server.member().state().maintenance().markCorrupt("a test says so");
 

@@ -48,7 +48,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,25 +98,46 @@ class FailoverTest {
     }
 
     @Test
-    void goClientKeepsReturning_getsWhatEtcdGivesIt() throws Exception {
-        var strict = KVGrpc.newBlockingStub(goClient(true));
-        var relaxed = goClient(false);
-        Supplier<String> error = () -> errorOf(() -> strict.put(PUT));
+    void goClientKeepsReturning_callsThatRequireALeaderGetEtcdsError() throws Exception {
+        var kv = KVGrpc.newBlockingStub(goClient(true));
         cutOff();
 
-        assertEquals(NO_CONNECTION, error.get());
-        TestServer.await("etcd's error", () -> error.get().equals(EtcdError.NO_LEADER.text()));
-        var method = WatchGrpc.getWatchMethod();
+        for (Executable call : List.<Executable>of(
+                () -> kv.put(PUT),
+                () -> kv.range(LOCAL_GET.toBuilder().setSerializable(false).build()))) {
+            assertEquals(NO_CONNECTION, errorOf(call));
+            TestServer.await("etcd's error", () -> errorOf(call).equals(EtcdError.NO_LEADER.text()));
+        }
+    }
+
+    @Test
+    void goClientKeepsReturning_watchIsAcceptedButDoesNotStay() throws Exception {
+        var channel = goClient(false);
+        cutOff();
+
         TestServer.await("a watch is accepted", () -> {
-            try {
-                return ClientCalls.blockingServerStreamingCall(
-                                relaxed, method, CallOptions.DEFAULT, StreamCallsTest.create("k"))
-                        .next()
-                        .getCreated();
-            } catch (StatusRuntimeException refused) {
-                return false;
-            }
+            var watch = ClientCalls.blockingServerStreamingCall(
+                    channel, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT, StreamCallsTest.create("k"));
+            var responses = new ArrayList<WatchResponse>();
+            assertEquals(NO_CONNECTION, errorOf(() -> watch.forEachRemaining(responses::add)));
+            return !responses.isEmpty();
         });
+    }
+
+    @Test
+    void grpcJavaClient_keepsAWatchUntilItKnowsItsRevision() throws Exception { // spec W-40
+        var watch = watch(connect("grpc-java-netty"));
+        cutOff();
+        member.report(Fitness.WELL);
+
+        assertEquals(200, post("kv/put", "{\"key\":\"aw==\"}"));
+        assertEquals(1, watch.next().getEventsCount());
+
+        TestServer.await("the stream ends", () -> {
+            cutOff();
+            return !watch.isQuiet();
+        });
+        assertEquals("UNAVAILABLE " + EtcdError.MEMBER_CUT_OFF.text(), watch.status());
     }
 
     @Test

@@ -127,8 +127,7 @@ class SchedulingTest {
         flooder.shutdownNow();
         await("they are dropped", () -> waiting(Priority.NORMAL) == 0);
         resume();
-        assertEquals(
-                1 + held.size() + 1, new TestCalls(server).put(PUT).getHeader().getRevision());
+        assertEquals(2, new TestCalls(server).put(PUT).getHeader().getRevision());
     }
 
     @Test

@@ -80,7 +80,7 @@ class WatchShutdownTest {
     }
 
     @Test
-    void memberStopsAfterACompaction_quietWatchesKnowTheirProgress(@TempDir Path dir) throws Exception { // spec W-38
+    void memberStopsAfterACompaction_onlyWatchesThatAskedGetProgress(@TempDir Path dir) throws Exception { // spec W-38
         try (var server = TestServer.start(dir, new TestServer.Options())) {
             var stream = ClientCalls.blockingBidiStreamingCall(
                     server.channel(), WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
@@ -96,7 +96,6 @@ class WatchShutdownTest {
                     .compact(CompactionRequest.newBuilder().setRevision(2).build());
             assertProgress(1, stream.read());
             server.processor().stop();
-            assertProgress(0, stream.read());
 
             assertEquals(
                     Status.Code.UNAVAILABLE,

@@ -60,11 +60,11 @@ public final class Call implements Requester {
     /** The only term in which this member may append the command, as its leader; 0 for any. */
     long term;
 
-    /** Whether the client has repeated the call so often after a refusal that it seems to know no other member. */
-    volatile boolean keepsReturning;
+    /** Set if {@link Failover} has postponed its decision, because the client would only send the call here again. */
+    volatile Failover.@Nullable Postponement postponement;
 
-    /** For how long {@link Failover} delays its decision, because the client would only send the call here again. */
-    volatile long pauseNanos;
+    /** Whether this nested call undoes an earlier one, and so runs even if the client has gone. */
+    private boolean cleansUp;
 
     // These belong to the client's call, which is the root.
     private final Call root;
@@ -83,8 +83,23 @@ public final class Call implements Requester {
     private @Nullable Client client;
     private @Nullable AuthChecks permissions;
     private boolean blocking;
-    /** Completes with the failure that waits for the last responses; null without {@link #drainBeforeFailure}. */
-    private volatile @Nullable CompletableFuture<RpcException> draining;
+    /** Null without {@link #drainBeforeFailure}. */
+    private volatile @Nullable Drain drain;
+
+    /** The failure that waits for the last responses. Guarded by this. */
+    private @Nullable RpcException delayedFailure;
+
+    /** Sends the last responses of a stream that its client resumes elsewhere. */
+    @FunctionalInterface
+    public interface Drain {
+        /**
+         * Starts to send them, without blocking.
+         *
+         * @param onlyIfResumable whether the stream continues instead if the client could not resume it without loss
+         * @param end must run when they are sent
+         */
+        void start(boolean onlyIfResumable, Runnable end);
+    }
 
     Call(RequestProcessor processor, Operation operation, Caller caller, Observers observers, @Nullable Call root) {
         this.processor = processor;
@@ -128,8 +143,18 @@ public final class Call implements Requester {
 
     /** Like {@link #execute(Operation, Class)}, for a user whose token need not be valid any more. */
     public <R extends Message> CompletableFuture<R> executeAs(AuthInfo user, Operation other, Class<R> responseType) {
-        var trusted = Caller.of(caller.origin(), new Caller.Credentials.Trusted(user));
-        return new CallSteps(nested(other, trusted)).serveNested(responseType);
+        return new CallSteps(nestedAs(user, other)).serveNested(responseType);
+    }
+
+    /** Like {@link #executeAs}, for a command that undoes an earlier one. It runs even if the client has gone. */
+    public CompletableFuture<Message> cleanUp(AuthInfo user, Command undo) {
+        var call = nestedAs(user, undo);
+        call.cleansUp = true;
+        return new CallSteps(call).serveNested(Message.class);
+    }
+
+    private Call nestedAs(AuthInfo user, Operation other) {
+        return nested(other, Caller.of(caller.origin(), new Caller.Credentials.Trusted(user)));
     }
 
     /**
@@ -148,24 +173,37 @@ public final class Call implements Requester {
      * thread may do this while a step is still running.
      */
     void fail(RpcException failure) {
-        var delayed = draining;
-        if (delayed == null) failNow(failure);
-        else if (failure.status().code() == GrpcStatus.UNAVAILABLE) delayed.complete(failure);
-        else failNow(delayed.getNow(failure));
+        var stream = drain;
+        if (stream == null) {
+            failNow(failure);
+            return;
+        }
+        var first = firstFailure(failure);
+        if (failure.status().code() != GrpcStatus.UNAVAILABLE) {
+            failNow(first);
+        } else if (first == failure) {
+            stream.start(false, () -> failNow(failure));
+            processor.delay(DRAIN_TIMEOUT).thenRun(() -> failNow(failure));
+        }
+    }
+
+    private synchronized RpcException firstFailure(RpcException failure) {
+        if (delayedFailure == null) delayedFailure = failure;
+        return delayedFailure;
     }
 
     /**
-     * Lets a stream send its last responses before it fails with {@code UNAVAILABLE}, after which clients resume it.
-     *
-     * @param drain gets the action that ends the call, which otherwise runs after a second; must not block
+     * Gives a stream up to a second to send its last responses before it fails with {@code UNAVAILABLE}, after which
+     * clients resume it.
      */
-    public void drainBeforeFailure(Consumer<Runnable> drain) {
-        var delayed = new CompletableFuture<RpcException>();
-        delayed.thenAccept(failure -> {
-            drain.accept(() -> failNow(failure));
-            processor.delay(DRAIN_TIMEOUT).thenRun(() -> failNow(failure));
-        });
-        draining = delayed;
+    public void drainBeforeFailure(Drain stream) {
+        drain = stream;
+    }
+
+    /** Returns what {@link #drainBeforeFailure} has set; null unless this is an open watch stream of a client. */
+    @Nullable
+    Drain drain() {
+        return drain;
     }
 
     private void failNow(RpcException failure) {
@@ -264,11 +302,6 @@ public final class Call implements Requester {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    /** Returns whether {@link #tryWrite} can write, which is the case for gRPC. */
-    public boolean hasWriter() {
-        return writer != null;
     }
 
     // The caller.
@@ -408,20 +441,27 @@ public final class Call implements Requester {
 
     @Override
     public long remainingNanos() {
-        return caller.deadlineNanos() == 0
+        long deadlineNanos = cleansUp ? 0 : root.caller.deadlineNanos();
+        return deadlineNanos == 0
                 ? Long.MAX_VALUE
-                : caller.deadlineNanos() - state().clock().clientNanoTime();
+                : deadlineNanos - state().clock().clientNanoTime();
     }
 
     /**
-     * Returns whether the call has ended or its client has gone. A nested command is never abandoned, because it may
-     * undo an earlier one.
+     * Returns whether the call has ended or its client has gone. In HTTP/1, a client that has given up looks like one
+     * that has only half-closed its connection. As in etcd, that is enough to abandon a write.
      */
     @Override
     public boolean isAbandoned() {
-        if (isNested() && operation instanceof Command) return false;
+        if (cleansUp) return false;
         var lifetime = caller.origin().lifetime();
-        return hasEnded() || (lifetime != null && lifetime.closed().isDone());
+        if (hasEnded() || lifetime == null) return hasEnded();
+        return lifetime.closed().isDone() || (isWrite() && lifetime.cancelled().isDone());
+    }
+
+    /** Returns whether the call must no longer take effect, because it is abandoned or its deadline has passed. */
+    public boolean isUnwanted() {
+        return isAbandoned() || remainingNanos() < 0;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.actd.requests;
 
 import com.google.protobuf.Message;
-import io.actd.actors.api.Problem;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
@@ -36,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Operation} declares. A step rejects the request by throwing. The steps may run on different threads, but never
  * at the same time. A nested call begins at the step "validate".
  *
- * <p>A deadline usually sets no timer, because queues drop late calls, the log has its own timeout (spec OP-61), and
- * gRPC clients enforce their deadlines themselves.
+ * <p>A deadline usually sets no timer, because queues drop late calls, no late command is proposed, the log has its own
+ * timeout (spec OP-61), and gRPC clients enforce their deadlines themselves.
  */
 final class CallSteps {
     /** The limits for a nested call, whose shape no client has chosen. */
@@ -116,12 +115,12 @@ final class CallSteps {
     }
 
     private void afterPause(Runnable step) {
-        if (call.pauseNanos == 0) {
+        var postponement = call.postponement;
+        if (postponement == null || !postponement.pauses()) {
             step.run();
             return;
         }
-        after(call.processor().delay(Duration.ofNanos(call.pauseNanos)), done -> {
-            call.pauseNanos = 0;
+        after(postponement.end(), done -> {
             call.processor().failover.check(call, () -> true);
             if (call.hasEnded()) call.releaseRequest();
             else step.run();
@@ -270,12 +269,24 @@ final class CallSteps {
                 logPermit = permit;
                 execute(Work.LOOKUP);
             });
+        } else if (blockingAlarm() == null) {
+            awaitThread();
         } else {
-            RequestException.throwIfError(
-                    call.member().state().alarms().check(call.policy().blockedBy()));
-            var work = call.operation().cost(call.state()).work();
-            runOn(work, () -> execute(work));
+            // Another member may have acknowledged the end of the alarm.
+            awaitReadIndex(Consistency.REPLICATED, () -> {
+                RequestException.throwIfError(blockingAlarm());
+                awaitThread();
+            });
         }
+    }
+
+    private @Nullable EtcdError blockingAlarm() {
+        return call.member().state().alarms().check(call.policy().blockedBy());
+    }
+
+    private void awaitThread() {
+        var work = call.operation().cost(call.state()).work();
+        runOn(work, () -> execute(work));
     }
 
     /** Step 9: does the work, which ends with {@link #complete} or {@link #completeExceptionally}. */
@@ -339,7 +350,7 @@ final class CallSteps {
             call.releaseRequest();
             var error = clientError(failure);
             if (error.is(EtcdError.STORE_CORRUPT) && !call.isWrite()) {
-                call.processor().failover.refuse(call, Problem.CORRUPT);
+                call.processor().failover.onCorruptStore(call);
             } else {
                 call.fail(error);
             }
@@ -400,7 +411,10 @@ final class CallSteps {
 
     private RpcException clientError(Throwable failure) {
         var error = RpcException.of(failure);
-        if (error.is(EtcdError.TOO_MANY_REQUESTS) && call.isAbandoned()) {
+        if (error.is(EtcdError.CANCELED) && call.remainingNanos() < 0) {
+            return new RpcException(EtcdError.DEADLINE_EXCEEDED);
+        }
+        if ((error.is(EtcdError.CANCELED) || error.is(EtcdError.TOO_MANY_REQUESTS)) && call.isAbandoned()) {
             return new RpcException(GrpcStatus.CONTEXT_CANCELED);
         }
         return call.policy().audit() == Operation.AuditKind.LOCK ? error.asLockError() : error;

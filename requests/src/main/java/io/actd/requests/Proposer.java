@@ -168,12 +168,11 @@ final class Proposer {
 
         /**
          * Submits the command if it fits into the quota and the heap, and otherwise rejects it. Keeps what NOSPACE
-         * blocks out of the log, where it would use up the remaining space (spec MT-7). A lagging member does so until
-         * it has applied the end of the alarm.
+         * blocks out of the log, where it would use up the remaining space (spec MT-7). Another member may have
+         * acknowledged the end of the alarm, so this one catches up before it rejects anything.
          */
         void checkSpace() {
             if (isBlocked()) {
-                EtcdError.NO_SPACE.throwIf(entry.getClientRequestId().isEmpty());
                 unlessRetry(() -> {
                     EtcdError.NO_SPACE.throwIf(isBlocked());
                     checkSpace();
@@ -187,11 +186,11 @@ final class Proposer {
                 // Only a future revision could let it succeed there, without its cost.
                 if (entry.getClientRequestId().isEmpty() || e.error() == EtcdError.FUTURE_REVISION) throw e;
             }
-            EtcdError.AUTH_STORE_FULL.throwIf(cost.budget() == Budget.AUTH && exceedsHeap(cost));
             if (fits()) {
                 submit();
             } else {
                 unlessRetry(() -> {
+                    EtcdError.AUTH_STORE_FULL.throwIf(cost.budget() == Budget.AUTH && exceedsHeap(cost));
                     if (fits()) submit();
                     else rejectForSpace();
                 });
@@ -279,6 +278,11 @@ final class Proposer {
                     }
                 }
             }
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return call.isUnwanted();
         }
 
         @Override

@@ -11,13 +11,16 @@ import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.PutMetadata;
+import io.actd.protocol.api.MemberUpdateRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.lock.LockRequest;
+import io.actd.protocol.lock.UnlockRequest;
 import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -133,13 +136,38 @@ class CallStepsTest extends ProcessorFixture {
         assertEquals(0, writes());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void callerGivesUpBeforeTheProposal_noCommandEntersTheLog(boolean cancels) {
+        start();
+        long index = member.state().appliedIndex();
+        var update = MemberUpdateRequest.newBuilder().setID(1).addPeerURLs("http://localhost:1");
+        for (var write :
+                List.<Message.Builder>of(put("k", 1), UnlockRequest.newBuilder().setKey(bytes("k")), update)) {
+            var decision = new CompletableFuture<Void>();
+            admission = call -> decision;
+            var request = new Request(write);
+            var response = request.send();
+
+            if (cancels) request.halfClose();
+            else passDeadlines();
+            decision.complete(null);
+
+            assertEquals(
+                    cancels ? GrpcStatus.CONTEXT_CANCELED : GrpcStatus.of(EtcdError.DEADLINE_EXCEEDED),
+                    failureOf(response));
+        }
+        assertEquals(index, member.state().appliedIndex());
+    }
+
     @Test
     void cancelledAfterItsProposal_holdsItsMemoryUntilItIsApplied() {
         start();
         pauseWal();
         var request = new Request(put("k"));
         request.send();
-        awaitProposals(1);
+        awaitAppended();
+
         request.cancel();
         assertTrue(usedBytes(Budget.REQUESTS) > LARGE_BYTES);
         resumeWal();
@@ -163,7 +191,8 @@ class CallStepsTest extends ProcessorFixture {
         start();
         pauseWal();
         var response = send(put("k"));
-        awaitProposals(1);
+        awaitAppended();
+
         passDeadlines();
         resumeWal();
         assertFails(EtcdError.DEADLINE_EXCEEDED, response);

@@ -98,6 +98,7 @@ abstract class ProcessorFixture {
     private final List<Call> ended = new CopyOnWriteArrayList<>();
     private final AtomicLong clientNanos = new AtomicLong();
     private final Failpoints failpoints = new Failpoints();
+    private final CompletableFuture<Void> walReached = new CompletableFuture<>();
     private final CompletableFuture<Void> walResumed = new CompletableFuture<>();
     private ActorSystem<Member.Command> system;
 
@@ -109,6 +110,7 @@ abstract class ProcessorFixture {
         PutMetadata putMetadata = PutMetadata.NONE;
         Executor eventLoop;
         Function<ResponseBody, Message> encoder = body -> body.toSmall(Message.class);
+        private final CompletableFuture<Done> cancelled = new CompletableFuture<>();
         private final CompletableFuture<Done> closed = new CompletableFuture<>();
 
         Request(Message.Builder message) {
@@ -121,7 +123,7 @@ abstract class ProcessorFixture {
         }
 
         Caller caller(Duration timeout) {
-            var lifetime = new Caller.Lifetime(closed, closed, closed, type -> {});
+            var lifetime = new Caller.Lifetime(cancelled, closed, closed, type -> {});
             return new Caller(
                     new Caller.Origin(
                             null,
@@ -148,7 +150,13 @@ abstract class ProcessorFixture {
             return processor.serve((RpcMethod<Message>) method, message.build(), caller(), encoder);
         }
 
+        /** Does what the end of the input does in HTTP/1. */
+        void halfClose() {
+            cancelled.complete(Done.getInstance());
+        }
+
         void cancel() {
+            halfClose();
             closed.complete(Done.getInstance());
         }
     }
@@ -237,7 +245,15 @@ abstract class ProcessorFixture {
 
     /** Keeps all further commands from being committed until {@link #resumeWal}. */
     void pauseWal() {
-        failpoints.arm("wal-before-write", name -> walResumed.join());
+        failpoints.arm("wal-before-write", name -> {
+            walReached.complete(null);
+            walResumed.join();
+        });
+    }
+
+    /** Waits until an entry has reached the paused WAL. */
+    void awaitAppended() {
+        awaitResult(walReached);
     }
 
     void resumeWal() {

@@ -19,7 +19,7 @@ final class ProgressNotifier {
     }
 
     private final StreamContext stream;
-    private final boolean notifiesAll;
+
     private final Consumer<Cause> queryHub;
 
     /** The registrations of the watches that wait for room in the queue, to be told {@link #pendingRevision}. */
@@ -29,18 +29,18 @@ final class ProgressNotifier {
     /** Whether a watch was unsynced at the last compaction, so that the notifications must be repeated. */
     private boolean skippedUnsynced;
 
-    private boolean draining;
-    private @Nullable Runnable onDrained;
+    private WatchStream.@Nullable Drain drain;
+
+    /** Whether the last notifications for {@link #drain} are selected, and the stream has not been told to end yet. */
+    private boolean drainSelected;
 
     /**
      * Creates the notifier of one stream.
      *
-     * @param notifiesAll see {@link WatchResponseSink#acceptsUnrequestedProgress}
      * @param queryHub requests a call of {@link #onPublished}
      */
-    ProgressNotifier(StreamContext stream, boolean notifiesAll, Consumer<Cause> queryHub) {
+    ProgressNotifier(StreamContext stream, Consumer<Cause> queryHub) {
         this.stream = stream;
-        this.notifiesAll = notifiesAll;
         this.queryHub = queryHub;
     }
 
@@ -69,15 +69,24 @@ final class ProgressNotifier {
         if (any) queryHub.accept(Cause.INTERVAL);
     }
 
-    /** Sends the last notifications of a stream, and runs the action when they are delivered. */
-    void drain(Runnable action) {
-        onDrained = action;
+    /** Sends the last notifications of a stream, and ends it when they are delivered. */
+    void drain(WatchStream.Drain request) {
+        if (drain != null && request.onlyIfResumable()) return;
+        drain = request;
         queryHub.accept(Cause.DRAIN);
+    }
+
+    /**
+     * Returns whether the stream may be about to end, so that it must not confirm another watch. Requests do not wait
+     * for a client that reads slowly.
+     */
+    boolean isDraining() {
+        return drain != null && !drainSelected;
     }
 
     /** Reports progress, now that the synced watches have been sent all events up to this revision. */
     void onPublished(long revision, Cause cause) {
-        draining |= cause == Cause.DRAIN;
+        drainSelected |= cause == Cause.DRAIN;
         switch (cause) {
             case REQUEST -> respond(revision);
             case INTERVAL -> sendDue(revision);
@@ -104,18 +113,12 @@ final class ProgressNotifier {
         }
     }
 
-    /**
-     * Selects the watches of spec W-38. Many programs expect an event in each response unless they have asked for
-     * progress. Such a watch is notified only if it could otherwise be canceled, which is a response without events
-     * too.
-     */
+    /** Selects the watches of spec W-38. Programs that have not asked for progress expect an event in each response. */
     private void selectPending(long revision) {
-        long compacted = stream.source().store().get().compactedRevision();
         pending.clear();
         pendingRevision = revision;
         for (var watch : stream.watchers().all()) {
-            boolean expectsProgress = notifiesAll || watch.spec.progressNotify();
-            if (!expectsProgress && !(draining && watch.resumeRevision < compacted)) continue;
+            if (!watch.spec.progressNotify()) continue;
             if (watch.state == Watcher.State.LIVE) pending.add(watch.registration);
             else skippedUnsynced = true;
         }
@@ -126,18 +129,27 @@ final class ProgressNotifier {
         if (stream.outgoing().isBusy()) return;
         while (!pending.isEmpty() && stream.outgoing().hasCapacity()) {
             var watch = stream.watchers().withRegistration(pending.remove());
-            if (watch != null && watch.resumeRevision < pendingRevision) send(watch, pendingRevision);
+            if (watch != null && watch.resumeRevision < pendingRevision && watch.sentRevision <= pendingRevision) {
+                send(watch, pendingRevision);
+            }
         }
         if (skippedUnsynced && stream.watchers().unsynced.size() == 0) {
             skippedUnsynced = false;
             queryHub.accept(Cause.COMPACTION);
         }
-        if (draining
-                && onDrained != null
+        if (drain != null
+                && drainSelected
                 && pending.isEmpty()
-                && stream.outgoing().isFlushed()) {
-            onDrained.run();
-        }
+                && stream.outgoing().isFlushed()) finish(drain);
+    }
+
+    private void finish(WatchStream.Drain request) {
+        drainSelected = false;
+        var store = stream.source().store().get();
+        boolean stays = request.onlyIfResumable()
+                && !stream.watchers().all().stream().allMatch(watch -> watch.isResumable(store));
+        if (stays) drain = null;
+        else request.end().run();
     }
 
     private void send(Watcher watch, long revision) {

@@ -53,6 +53,7 @@ final class ResponseQueue {
         if (events.list().isEmpty()) return;
         watch.idle = false;
         watch.resumeRevision = events.list().getLast().getKv().getModRevision() + 1;
+        watch.sentRevision = headerRevision;
         source.metrics().count(MemberCounter.WATCH_EVENTS_SENT, events.list().size());
         add(WatchResponses.head(source.headers().at(headerRevision), watch.spec.id()), events);
     }
@@ -82,6 +83,7 @@ final class ResponseQueue {
     void sendNow(Watcher watch, DeferredWatchResponse response) {
         watch.idle = false;
         watch.resumeRevision = watch.next + 1;
+        watch.sentRevision = watch.next;
         source.metrics()
                 .count(MemberCounter.WATCH_EVENTS_SENT, response.extent().events());
         busy = true;

@@ -97,6 +97,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private final WatcherGroup synced = new WatcherGroup();
     private final Map<ActorRef<WatchStream.Command>, Subscriber> subscribers = new LinkedHashMap<>();
     private final Map<Object, ClientStreams> clients = new LinkedHashMap<>();
+
+    /** The streams whose progress request waits for the applier, each with the store revision at that request. */
+    private final Map<ActorRef<WatchStream.Command>, Long> progressRequests = new LinkedHashMap<>();
     /**
      * [volatile] All revisions up to this one were routed, or were in the store when the first stream opened. Valid and
      * monotonic while there is a stream.
@@ -147,7 +150,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
             case Join join -> onJoin(join);
             case Leave leave -> onLeave(leave);
             case Handled handled -> onHandled(handled);
-            case GetPublished ask -> sendPublished(ask.stream(), ask.cause());
+            case GetPublished ask -> onGetPublished(ask);
             case WatcherCounts counts -> onWatcherCounts(counts);
         }
         return this;
@@ -184,6 +187,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
             if (revision.isOmitted() || !route(revision, reached, before + 1)) lagAll(subscribers.values(), before + 1);
         }
         deliverAll(reached, before + 1);
+        answerProgressRequests();
     }
 
     private void deliverAll(Collection<Subscriber> reached, long firstOfBatch) {
@@ -246,6 +250,28 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         if (compactedAgain) onCompacted();
     }
 
+    /**
+     * Reports the published revision. A client's request first waits until that has reached the store revision, which
+     * the client may know already from a read or from the history (spec W-22).
+     */
+    private void onGetPublished(GetPublished ask) {
+        long storeRevision = source.revision();
+        if (ask.cause() == ProgressNotifier.Cause.REQUEST && storeRevision > publishedRevision) {
+            progressRequests.put(ask.stream(), storeRevision);
+        } else {
+            sendPublished(ask.stream(), ask.cause());
+        }
+    }
+
+    private void answerProgressRequests() {
+        if (progressRequests.isEmpty()) return;
+        progressRequests.entrySet().removeIf(request -> {
+            boolean due = request.getValue() <= publishedRevision;
+            if (due) sendPublished(request.getKey(), ProgressNotifier.Cause.REQUEST);
+            return due;
+        });
+    }
+
     /** Sends a stream its pending events, and then the revision up to which it has all events. */
     private void sendPublished(ActorRef<WatchStream.Command> stream, ProgressNotifier.Cause cause) {
         var subscriber = subscribers.get(stream);
@@ -283,6 +309,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         if (revision <= publishedRevision) return; // already in the store when the first stream opened
         lagAll(subscribers.values(), publishedRevision + 1);
         publishedRevision = revision;
+        answerProgressRequests();
     }
 
     private void onOpen(Open open) {
@@ -359,6 +386,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         var subscriber = subscribers.remove(stream);
         if (subscriber == null) return;
         synced.remove(subscriber);
+        progressRequests.remove(stream);
         subscriber.client.remove(subscriber);
         if (subscriber.client.all.isEmpty()) clients.remove(subscriber.sink.client());
         deliverWaiting(subscriber.client);

@@ -36,8 +36,8 @@ public interface WatchResponseSink {
         return null;
     }
 
-    /** Returns whether watches without {@code progress_notify} get all the notifications of spec W-38 too. */
-    default boolean acceptsUnrequestedProgress() {
+    /** Returns whether the client is known to resume a watch "from now on" at the revision of its created response. */
+    default boolean resumesFromCreation() {
         return false;
     }
 

@@ -68,11 +68,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     public record Delivered() implements Command {}
 
     /**
-     * The member is about to end the RPC, so the watches are told from where they can resume (spec W-38).
+     * The member wants to end the RPC, so the watches with {@code progress_notify} are told from where they can resume
+     * (spec W-38).
      *
-     * @param drained run on the stream's thread, once or more, when the sink has delivered that
+     * @param onlyIfResumable whether the stream continues instead, unless all its watches can resume (spec W-40)
+     * @param end ends the RPC; run on the stream's thread when the sink has delivered all responses
      */
-    public record Drain(Runnable drained) implements Command {}
+    public record Drain(boolean onlyIfResumable, Runnable end) implements Command {}
 
     /** The RPC is over: the client canceled it, or its connection closed. */
     public record Closed() implements Command {}
@@ -158,10 +160,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         var stream = new StreamContext(context, source, dependencies.settings(), watchers, outgoing);
         this.live = new LiveEventSender(stream);
         this.largeRevisions = new LargeRevisionSender(stream);
-        this.progress = new ProgressNotifier(
-                stream,
-                sink.acceptsUnrequestedProgress(),
-                cause -> hub.tell(new WatchHub.GetPublished(context.getSelf(), cause)));
+        this.progress =
+                new ProgressNotifier(stream, cause -> hub.tell(new WatchHub.GetPublished(context.getSelf(), cause)));
     }
 
     @Override
@@ -190,7 +190,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         switch (message) {
             case Request request -> requests.add(request);
             case Delivered delivered -> outgoing.onDelivered();
-            case Drain drain -> progress.drain(drain.drained());
+            case Drain drain -> progress.drain(drain);
             case Closed closed -> {
                 return false;
             }
@@ -231,7 +231,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (unacknowledged != null) hub.tell(new WatchHub.Handled(getContext().getSelf(), unacknowledged));
         unacknowledged = null;
         largeRevisions.advance();
-        while (current == null && !requests.isEmpty() && outgoing.hasCapacity()) onRequest(requests.remove());
+        while (current == null && !requests.isEmpty() && outgoing.hasCapacity() && !progress.isDraining()) {
+            onRequest(requests.remove());
+        }
         readHistory();
         outgoing.flush();
         watchers.reportCounts();
@@ -301,8 +303,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         long published = joined.publishedRevision();
         if (!watch.announced) {
             watch.announced = true;
-            if (watch.spec.startRevision() == 0) watch.next = published + 1; // spec W-5
-            watch.resumeRevision = watch.spec.startRevision() == 0 ? published : watch.next;
+            boolean fromNow = watch.spec.startRevision() == 0;
+            if (fromNow) watch.next = published + 1; // spec W-5
+            watch.resumeRevision = fromNow && sink.resumesFromCreation() ? published : watch.spec.startRevision();
             outgoing.add(WatchResponses.created(source.headers().at(published), watch.spec.id())); // spec W-6
             requestDone();
         }
@@ -359,8 +362,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
      * Its ID can be reused immediately (spec W-26).
      */
     private void onCompacted(Watcher watch, long compactedRevision) {
-        var range = watch.spec.range();
-        if (range.isSingle() && source.store().get().isUnchanged(range.key(), watch.next, compactedRevision)) {
+        if (watch.isUnaffectedByCompaction(source.store().get(), watch.next, compactedRevision)) {
             watchers.advance(watch, compactedRevision + 1, source.revision());
             return;
         }

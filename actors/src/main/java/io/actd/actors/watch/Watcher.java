@@ -1,6 +1,7 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.watch.WatchStream.Delivery;
+import io.actd.persistence.mvcc.MvccStore;
 import java.util.ArrayDeque;
 
 /** One watch and its progress. Confined to its stream. */
@@ -32,9 +33,13 @@ final class Watcher {
     long next;
     /**
      * The lowest revision from which a client would resume the watch, given the responses so far. After a response
-     * without events, some clients resume at the revision of its header, and not at the next one.
+     * without events, some clients resume at the revision of its header, and not at the next one. It is 0 if the client
+     * may watch "from now on" again.
      */
     long resumeRevision;
+
+    /** The revision in the header of its last response with events. No progress notification may name a lower one. */
+    long sentRevision;
     /** The number of its registration at the hub; valid unless LAGGING or CANCELED. */
     long registration;
     /** Whether the created response was sent, which precedes all others (spec W-7). */
@@ -61,10 +66,26 @@ final class Watcher {
     }
 
     /**
-     * Returns whether all events up to this revision were sent, and the watch does not begin at a later one (spec
-     * W-22).
+     * Returns whether exactly the events up to this revision were sent, and the watch does not begin at a later one
+     * (spec W-22). A watch that has just read the history may be ahead of the hub, because the store has a revision
+     * first.
      */
     boolean isCompleteAt(long published) {
-        return state == State.LIVE && spec.startRevision() <= published;
+        return state == State.LIVE && spec.startRevision() <= published && sentRevision <= published;
+    }
+
+    /** Returns whether a watch from this revision could continue after the compaction, without loss (spec W-39). */
+    boolean isUnaffectedByCompaction(MvccStore store, long fromRevision, long compactedRevision) {
+        return spec.range().isSingle() && store.isUnchanged(spec.range().key(), fromRevision, compactedRevision);
+    }
+
+    /**
+     * Returns whether the client would miss nothing if it had to resume the watch on another stream now (spec W-40).
+     */
+    boolean isResumable(MvccStore store) {
+        if (resumeRevision == 0) return false;
+        long compacted = store.compactedRevision();
+        return resumeRevision >= compacted
+                || (!store.isIndexReleased() && isUnaffectedByCompaction(store, resumeRevision, compacted));
     }
 }

@@ -117,14 +117,28 @@ class WatchProgressTest {
     }
 
     @Test
-    void unpublishedRevision_isNotReported() { // spec W-20
+    void storeIsAheadOfTheHub_progressFollowsItsEvents() { // spec W-20, W-22
         client.created(watch("k", "l"));
         fixture.holdBack();
         fixture.puts(2);
         client.requestProgress();
-        assertEquals(progress(-1, 1), client.next());
         fixture.publish();
         assertEquals(2, client.eventsUpTo(3).size());
+        assertEquals(progress(-1, 3), client.next());
+    }
+
+    @Test
+    void historyIsAheadOfTheHub_progressDoesNotGoBack() { // spec W-22
+        fixture.puts(1);
+        client.created(watch("k", "l").setStartRevision(2).setProgressNotify(true));
+        fixture.holdBack();
+        fixture.puts(2);
+        disk.take().run();
+        assertEquals(3, client.eventsUpTo(4).size());
+        client.requestProgress();
+        drain(false).join(); // passes through the hub after the request
+        fixture.publish();
+        assertEquals(progress(-1, 4), client.next());
     }
 
     @Test
@@ -154,20 +168,53 @@ class WatchProgressTest {
     }
 
     @Test
-    void drain_notifiesAllWatchesBehindTheCompactionAtTheClientsPace() { // spec W-38
+    void drain_notifiesOnlyWatchesThatAskedForProgressAtTheClientsPace() { // spec W-38
         int watches = 2 * WatchFixture.SETTINGS.queue().responses() + 1;
-        for (int i = 0; i < watches; i++) client.created(watch("a"));
-        fixture.compact(fixture.put("b", "1"));
-        client.created(watch("can resume already"));
-        fixture.put("b", "2");
+        for (int i = 0; i < watches; i++) client.created(watch("a").setProgressNotify(true));
+        client.created(watch("a"));
+        fixture.put("b", "1");
 
-        var drained = new CompletableFuture<Integer>();
         client.stopReading();
-        client.tell(new WatchStream.Drain(() -> drained.complete(client.inbox.size())));
+        var drained = drain(false);
         assertFalse(drained.isDone());
         client.startReading();
 
         assertEquals(watches, drained.join());
-        for (int i = 0; i < watches; i++) assertEquals(progress(i, 3), client.next());
+        for (int i = 0; i < watches; i++) assertEquals(progress(i, 2), client.next());
+    }
+
+    @Test
+    void watchFromNowOn_keepsItsStreamUntilItHasHadAnEvent() { // spec W-40
+        client.created(watch("a"));
+        assertStays();
+        client.expect(0, "PUT a@" + fixture.put("a", "1"));
+        assertEquals(0, drain(true).join());
+    }
+
+    @Test
+    void watchWouldResumeAtACompactedRevision_keepsItsStream() { // spec W-39, W-40
+        long start = fixture.put("exists", "1") + 1;
+        client.created(watch("absent").setStartRevision(start));
+        client.created(watch("exists").setStartRevision(start));
+        fixture.put("b", "1");
+        fixture.compact(fixture.put("b", "2"));
+        assertStays();
+
+        client.cancel(0);
+        client.next();
+        assertEquals(0, drain(true).join());
+    }
+
+    private void assertStays() {
+        var drained = drain(true);
+        client.created(watch("later").setStartRevision(100)); // waits for the decision
+        assertFalse(drained.isDone());
+    }
+
+    /** Completes with the number of unread responses when the stream may end. */
+    private CompletableFuture<Integer> drain(boolean onlyIfResumable) {
+        var drained = new CompletableFuture<Integer>();
+        client.tell(new WatchStream.Drain(onlyIfResumable, () -> drained.complete(client.inbox.size())));
+        return drained;
     }
 }

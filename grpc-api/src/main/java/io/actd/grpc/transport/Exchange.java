@@ -280,7 +280,7 @@ abstract class Exchange {
         abandon();
     }
 
-    /** Cancels a call that waits without a time limit, as for a lock. */
+    /** Cancels a call that waits without a time limit, as for a lock, and a write that is not proposed yet. */
     final void abandon() {
         if (pending) lifetime.cancelled().complete(Done.getInstance());
     }

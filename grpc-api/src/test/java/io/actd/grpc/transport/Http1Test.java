@@ -212,9 +212,9 @@ class Http1Test {
     }
 
     @Test
-    void clientClosesItsSideAfterTheRequest_getsTheResponse() throws IOException {
-        var put = "{\"key\":\"aGFsZg==\"}";
-        send("POST /v3/kv/put HTTP/1.0\r\nContent-Length: " + put.length() + "\r\n\r\n" + put);
+    void clientClosesItsSideAfterARead_getsTheResponse() throws IOException {
+        var range = "{\"key\":\"aGFsZg==\"}";
+        send("POST /v3/kv/range HTTP/1.0\r\nContent-Length: " + range.length() + "\r\n\r\n" + range);
         socket.shutdownOutput();
         var response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         assertTrue(response.contains("revision"), response);

@@ -42,7 +42,10 @@ public interface ClusterChange extends Procedure, RootOperation {
      */
     private static CompletionStage<Message> apply(MemberChange change, Call call, Message.Builder response) {
         var type = response.getDescriptorForType();
-        return ResponseCallback.ask(callback -> call.member().changeMembers(change, callback), MemberListResponse.class)
+        return ResponseCallback.ask(
+                        callback -> call.member().changeMembers(change, callback),
+                        MemberListResponse.class,
+                        call::isUnwanted)
                 .thenApply(list -> response.setField(
                                 type.findFieldByName("header"), call.member().header(0))
                         .setField(type.findFieldByName("members"), list.getMembersList())

@@ -14,6 +14,7 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.requests.Call;
+import io.actd.requests.ClientType;
 import io.actd.requests.FlowStage;
 import io.actd.requests.Limit;
 import io.actd.requests.ResponseBody;
@@ -132,7 +133,10 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
                 return;
             }
             opened.thenRun(() -> onOpened.invoke(this));
-            if (resumable) call.drainBeforeFailure(end -> tell(new WatchStream.Drain(() -> pool.execute(end))));
+            if (resumable) {
+                call.drainBeforeFailure((onlyIfResumable, end) ->
+                        tell(new WatchStream.Drain(onlyIfResumable, () -> pool.execute(end))));
+            }
             call.member().watchHub().tell(new WatchHub.Open(this, opened));
         }
 
@@ -175,13 +179,9 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
             return client;
         }
 
-        /**
-         * Returns whether the responses go to a client of the JSON gateway. The clients of the JSON gateway skip a
-         * response without events. Those of gRPC pass it to the application.
-         */
         @Override
-        public boolean acceptsUnrequestedProgress() {
-            return resumable && !call.hasWriter();
+        public boolean resumesFromCreation() {
+            return call.caller().type() == ClientType.ETCD_GO;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.actd.requests.lock;
 
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.index.KeyRange;
@@ -11,11 +12,14 @@ import io.actd.protocol.api.TxnResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Limit;
 import io.actd.requests.RpcException;
+import io.actd.requests.Shared;
 import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Operation;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +29,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It waits only for its predecessor, the newest key that is older than its own (spec LK-5), so a release wakes one
  * caller however many wait. It also watches its own key, and fails as soon as that is deleted (spec LK-6). If a waiting
- * caller cancels or fails, its key is deleted (spec LK-8). A key that was the oldest from the start is kept: the client
- * may have retried its call, and hold the lock through that key.
+ * caller cancels or fails, its key is deleted (spec LK-8).
+ *
+ * <p>That deletion may come late, when the client has repeated its call with the same lease and holds the lock through
+ * the same key. A call that finds its key therefore writes it again, and a deletion requires that nobody has (spec
+ * LK-11).
  *
  * <p>A caller that has to wait counts against the memory budget for open calls.
  */
@@ -34,15 +41,25 @@ final class LockWaiter {
     /**
      * The caller's key in the queue.
      *
+     * @param modRevision the revision at which this call has written the key, or else the one that it has found
      * @param header the header of the transaction that found or created the key
      * @param value the previous value; null if the key is new
      */
     record QueueEntry(
             ByteString key,
             long createRevision,
+            long modRevision,
             long lease,
             ResponseHeader header,
-            @Nullable ByteString value) {}
+            @Nullable ByteString value) {
+        boolean isNew() {
+            return value == null;
+        }
+
+        QueueEntry writtenAt(long revision) {
+            return new QueueEntry(key, createRevision, revision, lease, header, value);
+        }
+    }
 
     /**
      * The caller's key is the oldest in the queue.
@@ -57,6 +74,13 @@ final class LockWaiter {
 
     private static final String SESSION_EXPIRED = "mutex: session is expired";
 
+    /**
+     * The create revisions of the keys through which calls have recently acquired a lock at this member. No waiter can
+     * delete such a key any more, so locking again needs no write, as in etcd (spec LK-4).
+     */
+    private static final Shared<Set<Long>> ACQUIRED = new Shared<>(processor -> Collections.newSetFromMap(
+            CacheBuilder.newBuilder().maximumSize(4096).<Long, Boolean>build().asMap()));
+
     private final ByteString name;
     private final long valueBytes;
     private final Call call;
@@ -66,6 +90,7 @@ final class LockWaiter {
     // Guarded by this.
     private @Nullable DeletionWatch predecessorWatch;
     private boolean abandoned;
+    private boolean acquired;
 
     private LockWaiter(ByteString name, long valueBytes, Call call) {
 
@@ -85,17 +110,17 @@ final class LockWaiter {
      */
     static CompletionStage<Acquired> await(ByteString name, long lease, @Nullable ByteString value, Call call) {
         var waiter = new LockWaiter(name, value == null ? 0 : value.size(), call);
-        return waiter.join(lease, value).whenComplete((acquired, failure) -> waiter.memory.close());
+        return waiter.join(lease, value)
+                .thenCompose(waiter::waitInQueue)
+                .thenApply(waiter::onAcquired)
+                .whenComplete((result, failure) -> waiter.memory.close());
     }
 
-    private CompletionStage<Acquired> join(long lease, @Nullable ByteString value) {
+    private CompletionStage<QueueEntry> join(long lease, @Nullable ByteString value) {
         return WaitQueues.withLease(lease, call, granted -> call.execute(
                                 enqueue(granted, value == null ? ByteString.EMPTY : value), TxnResponse.class)
                         .thenApply(response -> toEntry(WaitQueues.key(name, granted), granted, response)))
-                .thenCompose(entry -> value == null || entry.value() == null || value.equals(entry.value())
-                        ? CompletableFuture.completedStage(entry)
-                        : proclaim(entry, value))
-                .thenCompose(this::waitInQueue);
+                .thenCompose(entry -> entry.isNew() ? CompletableFuture.completedStage(entry) : takeOver(entry, value));
     }
 
     /** Waits for the entry's turn. A long queue is scanned on a pool, because this runs on the applier's thread. */
@@ -123,14 +148,35 @@ final class LockWaiter {
 
     private static QueueEntry toEntry(ByteString key, long lease, TxnResponse response) {
         var header = response.getHeader();
-        if (response.getSucceeded()) return new QueueEntry(key, header.getRevision(), lease, header, null);
+        long revision = header.getRevision();
+        if (response.getSucceeded()) return new QueueEntry(key, revision, revision, lease, header, null);
         var keyValue = response.getResponses(0).getResponseRange().getKvs(0);
-        return new QueueEntry(key, keyValue.getCreateRevision(), lease, header, keyValue.getValue());
+        return new QueueEntry(
+                key, keyValue.getCreateRevision(), keyValue.getModRevision(), lease, header, keyValue.getValue());
     }
 
-    private CompletionStage<QueueEntry> proclaim(QueueEntry entry, ByteString value) {
-        var put = WaitQueues.putIfCreatedAt(entry.createRevision(), entry.key(), value, entry.lease());
-        return WaitQueues.proclaim(put, call).thenApply(header -> entry);
+    /** Writes a key that an earlier call has created. If that call has deleted it meanwhile, joins the queue again. */
+    private CompletionStage<QueueEntry> takeOver(QueueEntry entry, @Nullable ByteString value) {
+        Txn write;
+        if (value != null && !value.equals(entry.value())) {
+            write = WaitQueues.putIfCreatedAt(entry.createRevision(), entry.key(), value, entry.lease());
+        } else if (ACQUIRED.get(call).contains(entry.createRevision())) {
+            return CompletableFuture.completedStage(entry);
+        } else {
+            write = WaitQueues.touchIfCreatedAt(entry.createRevision(), entry.key());
+        }
+        return call.execute(write, TxnResponse.class)
+                .thenCompose(response -> response.getSucceeded()
+                        ? CompletableFuture.completedStage(
+                                entry.writtenAt(response.getHeader().getRevision()))
+                        : join(entry.lease(), value));
+    }
+
+    private synchronized Acquired onAcquired(Acquired result) {
+        if (abandoned) throw WaitQueues.failure("context canceled");
+        acquired = true;
+        ACQUIRED.get(call).add(result.entry().createRevision());
+        return result;
     }
 
     private CompletionStage<Acquired> waitForPredecessor(QueueEntry entry, boolean waited) {
@@ -174,7 +220,7 @@ final class LockWaiter {
         if (!abandoned
                 && !memory.tryGrowTo(WAITER_BYTES + keyBytes + valueBytes + (previous == null ? 0 : previous.size()))) {
             // A key that existed before may belong to another call that still waits.
-            if (firstWait && previous == null) deleteKey(entry);
+            if (firstWait && entry.isNew()) deleteKey(entry);
             throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
         // Not earlier, because up to here the request has been charged as an ordinary call.
@@ -188,6 +234,7 @@ final class LockWaiter {
     }
 
     private synchronized void abandon(QueueEntry entry) {
+        if (acquired) return;
         abandoned = true;
         memory.close();
         if (predecessorWatch != null) predecessorWatch.close();
@@ -199,6 +246,6 @@ final class LockWaiter {
      * permission, the key expires with its lease.
      */
     private void deleteKey(QueueEntry entry) {
-        call.executeAs(user, WaitQueues.deleteIfCreatedAt(entry.createRevision(), entry.key()), TxnResponse.class);
+        call.cleanUp(user, WaitQueues.withdraw(name, entry));
     }
 }

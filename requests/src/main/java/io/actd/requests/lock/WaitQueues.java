@@ -1,7 +1,6 @@
 package io.actd.requests.lock;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.persistence.mvcc.read.ReadCost;
@@ -23,6 +22,7 @@ import io.actd.requests.RpcException;
 import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseRevoke;
+import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
@@ -71,19 +71,20 @@ final class WaitQueues {
      */
     static <T> CompletionStage<T> withLease(long leaseId, Call call, LongFunction<CompletionStage<T>> write) {
         if (leaseId != 0) return write.apply(leaseId);
+        var user = call.permissions().identity();
         var grant = new LeaseGrant(
                 LeaseGrantRequest.newBuilder().setTTL(LEASE_TTL_SECONDS).build());
         return call.execute(grant, LeaseGrantResponse.class).thenCompose(lease -> write.apply(lease.getID())
-                .exceptionallyCompose(failure -> revoke(lease.getID(), call, RpcException.of(failure))));
+                .exceptionallyCompose(failure -> revoke(lease.getID(), user, call, RpcException.of(failure))));
     }
 
-    private static <T> CompletionStage<T> revoke(long leaseId, Call call, RpcException failure) {
+    private static <T> CompletionStage<T> revoke(long leaseId, AuthInfo user, Call call, RpcException failure) {
         if (failure.status().code() == EtcdError.TIMEOUT.code() || failure.is(EtcdError.DEADLINE_EXCEEDED)) {
             throw failure; // the write may still be applied
         }
         var revoke =
                 new LeaseRevoke(LeaseRevokeRequest.newBuilder().setID(leaseId).build());
-        return call.execute(revoke, Message.class).handle((revoked, ignored) -> {
+        return call.cleanUp(user, revoke).handle((revoked, ignored) -> {
             throw failure;
         });
     }
@@ -107,6 +108,38 @@ final class WaitQueues {
     static Txn deleteIfCreatedAt(long revision, ByteString key) {
         var delete = DeleteRangeRequest.newBuilder().setKey(key);
         return ifCreatedAt(revision, key, RequestOp.newBuilder().setRequestDeleteRange(delete));
+    }
+
+    /** Returns a txn that gives the key a new modification revision, if it has this create revision. */
+    static Txn touchIfCreatedAt(long revision, ByteString key) {
+        var put = PutRequest.newBuilder().setKey(key).setIgnoreValue(true).setIgnoreLease(true);
+        return ifCreatedAt(revision, key, RequestOp.newBuilder().setRequestPut(put));
+    }
+
+    /**
+     * Returns a txn that deletes the key of a waiter, unless another call has written it since. If the waiter has not
+     * created the key, the call that has may hold the lock through it. It is then kept if it is the oldest in the
+     * queue.
+     */
+    static Txn withdraw(ByteString name, LockWaiter.QueueEntry entry) {
+        var delete = RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(entry.key()));
+        var txn = TxnRequest.newBuilder();
+        txn.addCompareBuilder()
+                .setKey(entry.key())
+                .setTarget(Compare.CompareTarget.MOD)
+                .setModRevision(entry.modRevision());
+        if (entry.isNew()) return new Txn(txn.addSuccess(delete).build());
+
+        var queue = keyRange(name);
+        var isOldest = Compare.newBuilder()
+                .setKey(queue.key())
+                .setRangeEnd(queue.end())
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setResult(Compare.CompareResult.GREATER)
+                .setCreateRevision(entry.createRevision() - 1);
+        txn.addSuccessBuilder().getRequestTxnBuilder().addCompare(isOldest).addFailure(delete);
+        return new Txn(txn.build());
     }
 
     private static Txn ifCreatedAt(long revision, ByteString key, RequestOp.Builder write) {

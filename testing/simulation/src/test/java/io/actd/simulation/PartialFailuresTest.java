@@ -189,6 +189,23 @@ class PartialFailuresTest {
     }
 
     @Test
+    void followerReceivesButCannotSend_itsClientsMove() {
+        start(3);
+        var ill = cluster.followers().subList(0, 1);
+        var readers = new TimedClients(cluster, ill, GET);
+        cluster.runFor(3);
+
+        for (var other : allBut(ill)) {
+            cluster.network.disconnect(new Link(ill.getFirst().address(), other.address()));
+        }
+        cluster.runFor(1); // an earlier write is sent to the leader, and cannot be refused
+        var writers = new TimedClients(cluster, ill, PUT);
+
+        readers.assertWaitAtMost(4_000, 3);
+        writers.assertWaitAtMost(USUAL_MILLIS, 8);
+    }
+
+    @Test
     void leadersWalHangs_itsClientsMoveAfterTheHandover() {
         start(3);
         var ill = cluster.leader();
