@@ -5,7 +5,6 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.election.CampaignRequest;
 import io.actd.protocol.election.ElectionGrpc;
 import io.actd.protocol.election.LeaderRequest;
-import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,7 +35,7 @@ final class ElectCommand extends ClientCommand {
                     .setValue(bytes(args.get(1)))
                     .setLease(session.lease())
                     .build();
-            var elected = client().call(ElectionGrpc.getCampaignMethod(), request, Duration.ZERO);
+            var elected = session.acquire(ElectionGrpc.getCampaignMethod(), request);
             var own = session.read(elected.getLeader().getKey());
             session.markAcquired();
             printResponse(own);

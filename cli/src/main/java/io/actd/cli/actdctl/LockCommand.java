@@ -7,7 +7,6 @@ import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.UnlockRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
-import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -44,8 +43,8 @@ final class LockCommand extends ClientCommand {
                 .setName(bytes(args.getFirst()))
                 .setLease(session.lease())
                 .build();
-        var own = session.read(
-                client().call(LockGrpc.getLockMethod(), request, Duration.ZERO).getKey());
+        var own =
+                session.read(session.acquire(LockGrpc.getLockMethod(), request).getKey());
         session.markAcquired();
         if (args.size() > 1) {
             var warning = session.expiry().thenRun(() -> printError("Warning: the command no longer holds the lock"));

@@ -10,8 +10,11 @@ import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.StatusRequest;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -24,6 +27,7 @@ import java.util.function.Consumer;
  */
 final class Session implements AutoCloseable {
     private static final long RETRY_DELAY_MILLIS = 200;
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
     private final RpcClient client;
     private final long lease;
@@ -83,6 +87,39 @@ final class Session implements AutoCloseable {
 
     long lease() {
         return lease;
+    }
+
+    /**
+     * Makes a Lock or Campaign call, and waits for its response. The lease is renewed at any member, so a key that
+     * waited at a failed one would block the queue. The call is therefore repeated at the next member (spec LK-11).
+     */
+    <Q, R> R acquire(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
+        while (!expiry.isDone()) {
+            try (var call = client.stream(method)) {
+                call.send(request, true);
+                while (!expiry.isDone()) {
+                    var response = call.poll(PROBE_INTERVAL.toNanos());
+                    if (response != null) return response;
+                    if (client.settings().endpoints().size() > 1) probe();
+                }
+            } catch (RpcException e) {
+                if (!e.isUnanswered()) throw e;
+            } catch (RpcClient.AuthenticationException e) {
+                if (!e.isUnanswered()) throw e;
+            }
+            client.switchEndpoint();
+            Thread.sleep(RETRY_DELAY_MILLIS);
+        }
+        throw CommandException.error("mutex: session is expired");
+    }
+
+    /** Throws if the member is silent. Any response will do, even one that rejects an expired token. */
+    private void probe() {
+        try {
+            client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        } catch (RpcException e) {
+            if (e.isUnanswered()) throw e;
+        }
     }
 
     /** Reads a key of this session. Fails if it was deleted. */

@@ -132,6 +132,14 @@ public final class RpcClient implements AutoCloseable {
         }
     }
 
+    /** Closes the connection. The next call connects and logs in again, and begins with the next endpoint. */
+    public void switchEndpoint() {
+        close();
+        channel = null;
+        if (settings.token.isEmpty()) token = null;
+        settings = settings.rotated();
+    }
+
     private static <R> R response(RpcStream<?, R> stream, Duration timeout) {
         long nanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
         var response = stream.next(nanos);
