@@ -457,12 +457,14 @@ public final class Host {
     }
 
     /**
-     * Starts a second process with a copy of the disk, at another address.
+     * Starts a second process with a copy of the disk, at another address. The copy of a cluster's only voter is a
+     * quorum by itself, so no protocol can keep it from electing itself.
      *
-     * @return the process, which the caller must kill before the simulation ends; null if there is nothing to copy
+     * @return the process, which the caller must kill before the simulation ends; null if there is nothing to copy, or
+     *     if the member may be the only voter
      */
     public @Nullable VirtualProcess startClone() {
-        if (instance == null || !instance.hasOpenedFiles()) return null;
+        if (instance == null || !instance.hasOpenedFiles() || instance.mayBeOnlyVoter()) return null;
         var copy = new FaultyDisk(name + "'", queue, random.split(), (operation, path) -> {});
         copy.restore(disk.copyImage());
         var clone = newInstance(name + "'", copy);

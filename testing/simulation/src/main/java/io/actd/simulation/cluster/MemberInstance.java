@@ -31,6 +31,7 @@ import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
+import io.actd.raft.Entry;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.SimulatedSystem;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -94,6 +95,7 @@ final class MemberInstance implements ObservedJournal.Listener {
 
     private @Nullable ActorSystem<Member.Command> actors;
     private boolean stopping;
+    private long lastConfChangeIndex;
 
     MemberInstance(Host host, Peers peers, VirtualProcess process, FaultyDisk disk, SplittableRandom random) {
         this.host = host;
@@ -300,12 +302,27 @@ final class MemberInstance implements ObservedJournal.Listener {
 
     @Override
     public void onRecovered(WalBatch batch) {
+        recordConfChanges(batch);
         walListener.onRecovered(batch);
     }
 
     @Override
     public void onWrite(WalBatch batch) {
+        recordConfChanges(batch);
         walListener.onWrite(batch);
+    }
+
+    private void recordConfChanges(WalBatch batch) {
+        for (var entry : batch.entries()) {
+            if (entry.type() == Entry.Type.CONF_CHANGE) lastConfChangeIndex = entry.index();
+        }
+    }
+
+    /** Returns whether this member is the only voter, or could become that by a change that is in its log. */
+    boolean mayBeOnlyVoter() {
+        var state = opened.join().state();
+        int pendingChanges = lastConfChangeIndex > state.appliedIndex() ? 1 : 0;
+        return state.membership().voters().size() - pendingChanges <= 1;
     }
 
     private void onReport(Member.Report report) {

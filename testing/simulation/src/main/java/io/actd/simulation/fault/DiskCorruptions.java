@@ -131,7 +131,7 @@ public final class DiskCorruptions {
      * A member whose identity was corrupted during its first start rejoins as a learner, and cannot yet make up for a
      * voter.
      */
-    static boolean knowsTooFewVoters(Host host) {
+    private static boolean knowsTooFewVoters(Host host) {
         var description = host.describe(host.memberId());
         return description.getReady()
                 && description.getMembersList().stream()

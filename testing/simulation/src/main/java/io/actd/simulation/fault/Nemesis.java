@@ -303,12 +303,7 @@ public final class Nemesis {
         return true;
     }
 
-    /**
-     * The copy of a cluster's only voter is a quorum by itself, so no protocol can keep it from electing itself. Two
-     * voters are left out too, because the copied log may be about to remove one of them.
-     */
     private boolean cloneDisk(Host host, Fault fault) {
-        if (DiskCorruptions.knowsTooFewVoters(host)) return false;
         var copy = host.startClone();
         if (copy == null) return false;
         undoAfter(fault, copy::kill);
