@@ -7,20 +7,24 @@ import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.PutRequest;
 import io.actd.simulation.check.AppliedStateChecker;
+import io.actd.simulation.check.CommandChecker;
 import io.actd.simulation.check.CoverageCounters;
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.check.RaftInvariants;
 import io.actd.simulation.check.RepairChecker;
 import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.client.Aggressor;
+import io.actd.simulation.client.AlarmClient;
 import io.actd.simulation.client.Client;
 import io.actd.simulation.client.Compactor;
 import io.actd.simulation.client.ExpiringPutClient;
+import io.actd.simulation.client.ImpatientClient;
 import io.actd.simulation.client.KvClient;
 import io.actd.simulation.client.LeaseClient;
 import io.actd.simulation.client.LivenessChecker;
 import io.actd.simulation.client.LockClient;
 import io.actd.simulation.client.PermissionClient;
+import io.actd.simulation.client.QuietWatchClient;
 import io.actd.simulation.client.QuotaClient;
 import io.actd.simulation.client.Recorder;
 import io.actd.simulation.client.UndoClient;
@@ -98,6 +102,7 @@ public final class Simulation {
     private final StabilityTracker stability;
     private final LivenessChecker liveness;
     private final RaftInvariants invariants;
+    private final CommandChecker commands;
     private final AppliedStateChecker appliedStates;
     private final MemberChanges changes;
     private final DiskCorruptions corruptions;
@@ -122,6 +127,7 @@ public final class Simulation {
         this.stability = new StabilityTracker(queue::now);
         this.liveness = new LivenessChecker(queue::now, stability::faultFreeSinceNanos, hosts, this::reportViolation);
         this.invariants = new RaftInvariants(hosts, this::onLeaderElected, this::reportViolation);
+        this.commands = new CommandChecker(hosts, this::reportViolation);
         this.appliedStates = new AppliedStateChecker(hosts, plan.hasExtensions(), this::reportViolation);
         this.changes = new MemberChanges(hosts, queue, random.split(), stability);
         this.corruptions = new DiskCorruptions(hosts, changes, queue, random.split(), stability, this::onUnrecoverable);
@@ -171,6 +177,7 @@ public final class Simulation {
     private Report simulate() {
         var network = new SimulatedNetwork(queue, random.split(), message -> {
             invariants.onSent(message);
+            commands.onSent(message);
             liveness.onSent(message);
             if (managed != null) managed.onSent(message);
         });
@@ -496,7 +503,10 @@ public final class Simulation {
             // The second kind of seed has authentication.
             if (plan.hasExtensions() && (isMixedSeed(3, 4) || isMixedSeed(5, 8))) clients.add(new QuotaClient(context));
             if (isMixedSeed(2, 6)) clients.add(new Aggressor(context, plan.hasExtensions()));
-            if (isMixedSeed(1, 3)) {
+            if (settings.mix() == Workload.Mix.ALARMS) clients.add(new AlarmClient(context));
+            if (isMixedSeed(1, 3) || settings.mix() == Workload.Mix.IMPATIENT) {
+                clients.add(new ImpatientClient(context, commands));
+                clients.add(new QuietWatchClient(context));
                 for (int i = 0; i < LOCK_CLIENTS; i++) clients.add(new LockClient(context));
             }
         }

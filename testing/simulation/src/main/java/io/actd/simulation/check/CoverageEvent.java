@@ -52,6 +52,12 @@ public enum CoverageEvent {
     USAGE_READ,
     /** A client held a lock for which another one waited. */
     LOCK_CONTENDED,
+    /** A client acquired a lock after it had given up a call with the same lease. */
+    LOCK_REPEATED,
+    /** A member learned that the caller of a pending write had gone. */
+    WRITE_ABANDONED,
+    /** A client disarmed an alarm. */
+    ALARM_DISARMED,
     /** A transaction was rejected. */
     TXN_REJECTED,
     /** A compaction request succeeded. */

@@ -62,7 +62,7 @@ public final class Aggressor extends Client {
     private void flood(Host host, int count, Message request) {
         var cancellations = new ArrayList<Runnable>();
         for (int i = 0; i < count; i++) {
-            cancellations.add(call(host, RpcRequest.of(request).as("aggressor"), call -> {}));
+            cancellations.add(call(host, RpcRequest.of(request).as("aggressor"), call -> {})::cancel);
         }
         after(ARRIVAL_NANOS + random.nextLong(ARRIVAL_NANOS), () -> {
             var server = host.server();

@@ -55,7 +55,7 @@ public abstract class Client {
     final Context context;
     final SplittableRandom random;
     private final long maxPauseNanos;
-    private final VirtualProcess process;
+    final VirtualProcess process;
     private final SimulatedRpc rpc;
     private int inFlight;
     private boolean stopped;
@@ -131,8 +131,8 @@ public abstract class Client {
         });
     }
 
-    /** Calls a member without recording the call. Returns the action that cancels it. */
-    final Runnable call(Host host, RpcRequest request, Consumer<Call> then) {
+    /** Calls a member without recording the call. */
+    final SimulatedRpc.Call call(Host host, RpcRequest request, Consumer<Call> then) {
         long startNanos = context.queue().now();
         inFlight++;
         return rpc.call(host, request, TIMEOUT_NANOS, result -> {

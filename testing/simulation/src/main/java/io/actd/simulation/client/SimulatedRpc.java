@@ -31,18 +31,16 @@ final class SimulatedRpc {
         return MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
     }
 
-    /**
-     * Calls a member. {@code onResult} runs exactly once, after {@code timeoutNanos} at the latest. Returns the action
-     * that cancels the call.
-     */
-    Runnable call(Host host, RpcRequest request, long timeoutNanos, Consumer<CallResult> onResult) {
+    /** Calls a member. {@code onResult} runs exactly once, after {@code timeoutNanos} at the latest. */
+    Call call(Host host, RpcRequest request, long timeoutNanos, Consumer<CallResult> onResult) {
         var call = new Call(host, onResult);
         call.cancelTimeout = client.after(timeoutNanos, "timeout", call::cancel);
         client.after(latencyNanos(), "call", () -> call.arrive(request, timeoutNanos));
-        return call::cancel;
+        return call;
     }
 
-    private final class Call {
+    /** A call that its client may cancel. */
+    final class Call {
         private final Host host;
         private final Consumer<CallResult> onResult;
         private final Runnable onConnectionLost = this::onConnectionLost;
@@ -75,7 +73,13 @@ final class SimulatedRpc {
                     }));
         }
 
+        /** Runs the action when the member learns that the call is cancelled. */
+        void onCancelled(Runnable action) {
+            cancelled.thenRun(action);
+        }
+
         void cancel() {
+            if (completed) return;
             host.clientPort().disconnect(onConnectionLost);
             if (serving != null) serving.submit("cancel", () -> cancelled.complete(Done.getInstance()));
             complete(CallResult.Unknown.INSTANCE);

@@ -42,6 +42,8 @@ final class WatchConnection {
     private final Runnable onServerExit = this::onServerExit;
     private final CompletableFuture<Done> closed = new CompletableFuture<>();
     private @Nullable BoundedSourceQueue<WatchRequest> requests;
+    private boolean resumable = true;
+    private boolean answered;
 
     /**
      * @param readNanos supplies the time to read the next batch
@@ -81,6 +83,11 @@ final class WatchConnection {
                 type, source, batches.mapAsync(1, this::read), closed, failure -> onFailure(server.process(), failure));
     }
 
+    /** Declares whether the member may send this stream to another member. */
+    void setResumable(boolean now) {
+        resumable = now;
+    }
+
     boolean isClosed() {
         return closed.isDone();
     }
@@ -90,6 +97,7 @@ final class WatchConnection {
     }
 
     private CompletableFuture<Done> read(Stream.Builder<Message> batch) {
+        answered = true;
         var done = new CompletableFuture<Done>();
         client.after(readNanos.getAsLong(), "watched", () -> {
             if (!isClosed()) batch.build().map(WatchResponse.class::cast).forEach(reader);
@@ -105,9 +113,14 @@ final class WatchConnection {
         boolean damaged = error instanceof RpcException failed
                 && failed.is(EtcdError.STORE_CORRUPT)
                 && host.disk().wasCorrupted();
+        // A voter that installs a snapshot refuses new streams, and keeps the open ones (spec W-31).
+        var member = host.api();
+        boolean isReplica = member != null && member.isReplica();
         boolean refused = error instanceof RpcException sentAway
-                && Stream.of(EtcdError.MEMBER_CUT_OFF, EtcdError.MEMBER_BEHIND, EtcdError.INSTALLING_SNAPSHOT)
-                        .anyMatch(sentAway::is);
+                && (sentAway.is(EtcdError.MEMBER_CUT_OFF)
+                        || sentAway.is(EtcdError.MEMBER_BEHIND)
+                        || (sentAway.is(EtcdError.INSTALLING_SNAPSHOT) && (isReplica || !answered)));
+        if (refused && !resumable) onViolation.accept("WATCH_ENDS_WITHOUT_LOSS " + host.name() + ": " + error);
         if (learner || damaged || refused || host.mayHaveFailedOnDisk(error.toString())) return;
         expectExit(serving, error);
     }

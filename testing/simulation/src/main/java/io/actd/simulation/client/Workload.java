@@ -26,7 +26,11 @@ public final class Workload {
         /** Transactions that compare a value, which every member must read to apply them. */
         VALUE_COMPARES,
         /** Puts, some larger than the rest of a log segment, or than a whole segment. */
-        LARGE
+        LARGE,
+        /** All kinds of requests, beside clients that give up their Puts and Lock calls. */
+        IMPATIENT,
+        /** All kinds of requests, beside a client that raises and disarms an alarm. */
+        ALARMS
     }
 
     private static final int KEYS = 12;
@@ -52,7 +56,7 @@ public final class Workload {
 
     Message next() {
         return switch (mix) {
-            case MIXED -> mixed();
+            case MIXED, IMPATIENT, ALARMS -> mixed();
             case WRITES -> random.nextInt(8) == 0 ? mixed() : random.nextInt(4) == 0 ? delete() : put();
             case READS -> random.nextInt(3) == 0 ? put() : get();
             case FAILING_TXNS -> random.nextBoolean() ? mixed() : failingTxn();

@@ -18,6 +18,7 @@ public final class Scenarios {
         DamageScenarios.addTo(scenarios);
         ReadScenarios.addTo(scenarios);
         WatchScenarios.addTo(scenarios);
+        CallScenarios.addTo(scenarios);
         LeaseScenarios.addTo(scenarios);
         MemberScenarios.addTo(scenarios);
         scenarios.addLeaderFault("leader-cannot-receive", "the leader can send but not receive", Kind.ISOLATE_INBOUND);

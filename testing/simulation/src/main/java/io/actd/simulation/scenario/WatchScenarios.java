@@ -35,6 +35,15 @@ final class WatchScenarios {
                 .compactsEvery(NEVER)
                 .rounds(2_000, new Step(0, Kind.KILL, RANDOM_HOST))
                 .requires(event(CoverageEvent.PROGRESS_NOTIFIED), event(CoverageEvent.WATCH_READ_HISTORY));
+        all.add("late-hub", "watches read revisions from the history that the hub has not published yet")
+                .clients(8, Mix.WRITES, 15)
+                .pauses(50)
+                .watches(24)
+                .leases(0)
+                .schedulingDelay(60)
+                .compactsEvery(100)
+                .durationSeconds(20)
+                .requires(event(CoverageEvent.PROGRESS_NOTIFIED), event(CoverageEvent.WATCH_READ_HISTORY));
         all.add("W4", "compaction overtakes watches that read slowly")
                 .clients(5, Mix.WRITES, 15)
                 .watches(5)

@@ -125,6 +125,8 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
         WATCH_TRUE_EVENTS,
         /** A progress notification comes after all events up to its revision. */
         WATCH_TRUE_PROGRESS,
+        /** A progress notification names no lower revision than an earlier event or notification. */
+        WATCH_MONOTONIC_PROGRESS,
         /** A previous key-value is correct, and is missing only if there was none or if it may be compacted already. */
         WATCH_TRUE_PREVIOUS,
         /** A watch is cancelled as compacted only if it still needs a revision below the compacted one. */

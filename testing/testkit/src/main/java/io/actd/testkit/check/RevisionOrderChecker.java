@@ -1,5 +1,7 @@
 package io.actd.testkit.check;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.LeaseRevokeRequest;
@@ -36,7 +38,10 @@ public final class RevisionOrderChecker {
     private final RevisionTimeline completed;
     private final Map<Long, Operation> writeAt = new HashMap<>();
     private final Map<Long, List<Operation>> othersAt = new TreeMap<>();
-    private final Map<ByteString, Operation> byValue = new HashMap<>();
+
+    /** Each value has one operation, except that the repeated Lock calls of a lease all put the same key. */
+    private final ListMultimap<ByteString, Operation> byValue = ArrayListMultimap.create();
+
     private final UnknownDeletes unknownDeletes = new UnknownDeletes();
     private final Set<Operation> executed = new HashSet<>();
     private final Set<ByteString> putsInLog = new HashSet<>();
@@ -166,11 +171,13 @@ public final class RevisionOrderChecker {
             return revoked;
         }
         for (Event event : events) {
-            Operation owner = byValue.get(identity(event));
-            if (event.getType() == Event.EventType.PUT && owner != null) {
-                if (!executed.contains(owner)) return Optional.of(owner);
-                // Only an undo may write a value again.
-                return unknownWriter(revision, events).or(() -> Optional.of(owner));
+            List<Operation> owners = byValue.get(identity(event));
+            if (event.getType() == Event.EventType.PUT && !owners.isEmpty()) {
+                return owners.stream()
+                        .filter(owner -> !executed.contains(owner))
+                        .findFirst()
+                        .or(() -> unknownWriter(revision, events)) // only an undo may write a value again
+                        .or(() -> Optional.of(owners.getLast()));
             }
         }
         return unknownWriter(revision, events);

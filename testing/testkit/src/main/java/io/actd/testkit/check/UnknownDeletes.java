@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  */
 final class UnknownDeletes {
     private final Set<Operation> all = new LinkedHashSet<>();
+    private final Set<Operation> expiries = new HashSet<>();
     private final Map<Long, List<Operation>> candidatesByRevision = new HashMap<>(); // by revision
     private final Map<Operation, Long> matched = new HashMap<>();
 
@@ -25,9 +26,9 @@ final class UnknownDeletes {
         all.add(delete);
     }
 
-    /** Returns whether the operation is one of these deletes, or a lease expiry that was matched with them. */
+    /** Returns whether the operation is one of these deletes, or a lease expiry that competes with them. */
     boolean has(Operation operation) {
-        return all.contains(operation) || matched.containsKey(operation);
+        return all.contains(operation) || expiries.contains(operation);
     }
 
     /**
@@ -38,6 +39,7 @@ final class UnknownDeletes {
      * @param expiry the expiry of the lease whose keys were deleted, if it may have expired
      */
     Optional<Operation> findWriter(long revision, Predicate<Operation> produces, Optional<Operation> expiry) {
+        expiry.ifPresent(expiries::add);
         var candidates =
                 Stream.concat(all.stream(), expiry.stream()).filter(produces).toList();
         candidatesByRevision.put(revision, candidates);

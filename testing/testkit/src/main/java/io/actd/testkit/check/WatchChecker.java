@@ -31,6 +31,7 @@ final class WatchChecker {
     private int checkedResponses; // number of checked responses
     private int seen; // number of events shown so far
     private long next; // first revision of which events may be missing
+    private long lastRevision; // the revision of the last event or progress notification since the last creation
     private boolean atStart = true; // no event since the last creation of the watch
 
     private WatchChecker(List<Event> log, History.Watch watch) {
@@ -59,7 +60,10 @@ final class WatchChecker {
 
     /** @param compacted the highest revision for which a compaction had been requested when the response came */
     private void checkResponse(WatchResponse response, long compacted) {
-        if (response.getCreated()) atStart = true;
+        if (response.getCreated()) {
+            atStart = true;
+            lastRevision = 0;
+        }
         for (Event event : response.getEventsList()) {
             if (!checkEvent(event, compacted)) return;
         }
@@ -109,12 +113,17 @@ final class WatchChecker {
     private void checkAtomic(WatchResponse response) {
         long last = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
         next = last + 1;
+        lastRevision = last;
         if (seen < expected.size() && expected.get(seen).event().getKv().getModRevision() == last) {
             report(Rule.WATCH_ATOMIC, "revision " + last + " is split: " + expected.get(seen) + " is missing");
         }
     }
 
     private void checkProgress(long revision) {
+        if (revision < lastRevision) {
+            report(Rule.WATCH_MONOTONIC_PROGRESS, "progress " + revision + " after " + lastRevision);
+        }
+        lastRevision = revision;
         next = Math.max(next, revision + 1);
         if (seen < expected.size()) {
             long missing = expected.get(seen).event().getKv().getModRevision();

@@ -251,4 +251,11 @@ class WatchCheckerTest {
                 List.of(Rule.WATCH_TRUE_PREVIOUS),
                 violatedRules(4, eventsResponse(withPrevKv(DELETE_A, A2), DELETE_B)));
     }
+
+    @Test
+    void progressBelowAnEarlierEvent_isReported() {
+        assertEquals(
+                List.of(Rule.WATCH_MONOTONIC_PROGRESS),
+                violatedRules(2, CREATED, eventsResponse(PUT_A), eventsResponse(PUT_B), progress(2)));
+    }
 }
