@@ -1,0 +1,160 @@
+package io.actd.multijvm.fault;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.server.ExternalCommand;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.ReadLogRequest;
+import io.actd.testkit.LogLines;
+import io.actd.testkit.Programs;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Lets etcd's robustness tests judge three members under faults. The program in {@code testing/robustness} runs their
+ * traffic and their validation, and describes how it takes turns with this class. It requires a minimum rate of calls,
+ * so no other test may run meanwhile.
+ */
+@Tag("slow")
+@Isolated
+class RobustnessIT {
+    private static final int REVISIONS_PER_STEP = 50;
+
+    @RegisterExtension
+    final FaultCluster cluster = new FaultCluster().withProxies();
+
+    private Process suite;
+    private LogLines output;
+
+    @BeforeAll
+    static void build() {
+        Programs.require("go");
+        var result = ExternalCommand.run(List.of("../testing/robustness/build"), Map.of(), "");
+        assertEquals(0, result.exitCode(), result::all);
+    }
+
+    static Stream<Arguments> runs() {
+        return LongStream.range(FaultCluster.seed(), FaultCluster.seed() + FaultCluster.times(2))
+                .mapToObj(seed -> Arguments.of(seed % 2 == 0 ? "kubernetes" : "etcd", seed));
+    }
+
+    @ParameterizedTest(name = "{0} traffic, seed {1}")
+    @MethodSource("runs")
+    void faultsInRandomOrder_historyPassesEtcdsValidation(String traffic, long seed) throws IOException {
+        cluster.start(3);
+        var directory = Files.createDirectories(Path.of("target", "robustness", traffic + "-" + seed));
+        var logFile = directory.resolve("output.log");
+        suite = new ProcessBuilder(
+                        "../target/robustness",
+                        "-test.v",
+                        "-endpoints=" + cluster.endpoints(),
+                        "-traffic=" + traffic,
+                        "-report=" + directory.resolve("report"))
+                .redirectErrorStream(true)
+                .redirectOutput(logFile.toFile())
+                .start();
+        output = LogLines.of(logFile);
+        try {
+            try (var input = new PrintWriter(suite.outputWriter(), true)) {
+                awaitOutput("waiting for the faults");
+                injectFaults(new Random(seed));
+                input.println();
+                awaitOutput("waiting for the log");
+                writeLog(input);
+            }
+            Await.until("the validation has ended", () -> !suite.isAlive());
+            assertEquals(0, suite.exitValue(), () -> "see " + logFile + "\n" + output.tail(10));
+        } finally {
+            suite.destroyForcibly();
+        }
+    }
+
+    private void injectFaults(Random random) {
+        var faults = new ArrayList<Runnable>(List.of(
+                () -> interrupt(cluster.leader(), ClusterMember::kill, ClusterMember::restart),
+                () -> interrupt(cluster.follower(), ClusterMember::kill, ClusterMember::restart),
+                () -> interrupt(cluster.leader(), cluster::partition, member -> cluster.heal()),
+                () -> interrupt(cluster.follower(), cluster::partition, member -> cluster.heal()),
+                () -> interrupt(cluster.member(2), cluster::killAndRemove, cluster::addAgain),
+                () -> cluster.moveLeader(cluster.follower())));
+        Collections.shuffle(faults, random);
+        for (var fault : faults) {
+            fault.run();
+            awaitWrites(cluster.members());
+        }
+    }
+
+    private void interrupt(ClusterMember member, Consumer<ClusterMember> fault, Consumer<ClusterMember> recovery) {
+        fault.accept(member);
+        awaitWrites(cluster.members().stream().filter(other -> other != member).toList());
+        recovery.accept(member);
+    }
+
+    private void awaitWrites(List<ClusterMember> members) {
+        long target = members.stream().mapToLong(RobustnessIT::revision).max().orElseThrow() + REVISIONS_PER_STEP;
+        for (var member : members) {
+            Await.pollSlowly(member + " reaches revision " + target, () -> {
+                assertRuns();
+                return Optional.of(revision(member)).filter(revision -> revision >= target);
+            });
+        }
+    }
+
+    private static long revision(ClusterMember member) {
+        return member.awaitStatus().getHeader().getRevision();
+    }
+
+    /** Reads the commands from a member that was not replaced. The first entry of a log is never a client's. */
+    private void writeLog(PrintWriter input) {
+        try (var client = cluster.member(0).connect()) {
+            Await.retry("it has applied all entries", () -> client.get("any"));
+            for (long index = 1; ; ) {
+                var page = client.call(
+                        ExtensionGrpc.getReadLogMethod(),
+                        ReadLogRequest.newBuilder().setAfterIndex(index).build());
+                assertEquals(index, page.getAfterIndex(), "the member has the whole log");
+                if (page.getEntriesCount() == 0) return;
+                for (var entry : page.getEntriesList()) {
+                    if (entry.getConfChange()) continue;
+                    input.println(Base64.getEncoder()
+                            .encodeToString(entry.getPayload().toByteArray()));
+                }
+                index += page.getEntriesCount();
+            }
+        }
+    }
+
+    private void awaitOutput(String line) {
+        Await.pollSlowly(line, () -> {
+            assertRuns();
+            return output.find(line::equals);
+        });
+    }
+
+    private void assertRuns() {
+        assertTrue(suite.isAlive(), () -> output.tail(10));
+    }
+}
