@@ -119,10 +119,11 @@ public class ExternalMember implements AutoCloseable {
         }
     }
 
-    /** Pauses the process with SIGSTOP; returns once it is paused. */
+    /** Pauses the process with SIGSTOP. On Linux, returns once it is paused; elsewhere, once the signal is sent. */
     public void pause() {
         signal("STOP");
         paused = true;
+        if (!Files.exists(Path.of("/proc/self/stat"))) return;
         Polling.await(
                 "process " + pid() + " is stopped",
                 EXIT_TIMEOUT,
