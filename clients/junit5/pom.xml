@@ -10,7 +10,7 @@
   </parent>
   <artifactId>actd-junit5</artifactId>
   <name>actd junit5</name>
-  <description>A real store inside the JVM of a test, with a class loader of its own</description>
+  <description>A real store for JUnit tests, inside their JVM or in separate processes</description>
   <properties>
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
     <doclint>all,-missing</doclint>

@@ -80,6 +80,8 @@ class ConsumerIT {
 
         var junit5 = take(xml, "actd-junit5");
         projects.create("junit5", junit5);
+        var faults = take(blocks(List.of("docs/how-to/test-with-faults.md"), "java"), "@ActdTest");
+        projects.write("junit5/src/test/java/FaultsTest.java", faults);
         projects.create("orders", junit5 + newerPekko);
         projects.write("orders/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
         projects.write("orders/src/test/java/PekkoTest.java", """
@@ -215,6 +217,13 @@ class ConsumerIT {
     @Test
     void junit5ExampleBesideAnotherPekkoVersion_passes() {
         assertTrue(mavenOutput.contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0"), mavenOutput);
+    }
+
+    @Test
+    void processesOfTheGuide_needOneDependency() {
+        assertTrue(
+                mavenOutput.lines().anyMatch(line -> line.matches(".*Tests run: .*Skipped: 0.*FaultsTest.*")),
+                mavenOutput);
     }
 
     @Test

@@ -22,22 +22,33 @@ public final class ActdCluster {
     private int replacements;
     private @Nullable Store sharedClient;
 
-    ActdCluster(ServerLauncher launcher, int size, Path dir) throws IOException {
+    ActdCluster(ServerLauncher launcher, ActdTest wanted, Path dir) throws IOException {
         this.dir = dir;
         var peers = new ArrayList<String>();
-        for (int i = 1; i <= size; i++) peers.add("m" + i + "=http://127.0.0.1:" + Ports.free());
+        for (int i = 1; i <= wanted.members(); i++) peers.add("m" + i + "=http://127.0.0.1:" + Ports.free());
         for (var peer : peers) {
             var parts = peer.split("=", 2);
-            members.add(new ActdMember(launcher, parts[0], parts[1], String.join(",", peers), dir));
+            members.add(new ActdMember(launcher, wanted.processes(), parts[0], parts[1], String.join(",", peers), dir));
         }
     }
 
-    /** Starts all dead members concurrently, because bootstrapping a cluster needs all of them. */
+    /**
+     * Starts all dead members concurrently, because bootstrapping a cluster needs all of them. Fails with the earliest
+     * failure, because the other members may only have timed out waiting for that one.
+     */
     CompletableFuture<Void> start() {
-        return CompletableFuture.allOf(members.stream()
-                .map(member ->
-                        CompletableFuture.runAsync(member::start, task -> new Thread(task, "actd-start").start()))
-                .toArray(CompletableFuture[]::new));
+        var result = new CompletableFuture<Void>();
+        var starts = members.stream()
+                .map(member -> CompletableFuture.runAsync(member::start, task -> new Thread(task, "actd-start").start())
+                        .exceptionally(failure -> {
+                            result.completeExceptionally(failure);
+                            return null;
+                        }))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(starts).thenCompose(ended -> {
+            result.complete(null);
+            return result;
+        });
     }
 
     /** Kills all members and restarts them with their data. Returns when they serve clients. */
@@ -77,8 +88,12 @@ public final class ActdCluster {
     /**
      * Moves the leader's clock forward. Returns when the leases with less than a second left have expired. A session
      * notices the loss of its lease at its next keep-alive. Requests in flight may time out.
+     *
+     * @throws IllegalArgumentException if the time is negative
+     * @throws IllegalStateException if there is no {@linkplain #leader leader}, or the only member is a paused process
      */
     public void advanceClock(Duration time) {
+        if (time.isNegative()) throw new IllegalArgumentException("the clock cannot go back: " + time);
         leader().advanceClock(time);
     }
 
@@ -87,14 +102,18 @@ public final class ActdCluster {
         return List.copyOf(members);
     }
 
-    /** Returns the leader, waiting up to 30 seconds for one. A partitioned member does not count. */
+    /**
+     * Returns the leader. A partitioned or paused member does not count, unless it is the only member.
+     *
+     * @throws IllegalStateException if there is none within 30 seconds
+     */
     public ActdMember leader() {
         long deadline = System.nanoTime() + LEADER_TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
             for (var member : members) {
                 if (member.isLeader() && (members.size() == 1 || !member.isPartitioned())) return member;
             }
-            LockSupport.parkNanos(1_000_000);
+            LockSupport.parkNanos(5_000_000);
         }
         throw new IllegalStateException("no leader was elected");
     }

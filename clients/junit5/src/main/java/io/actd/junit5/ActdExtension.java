@@ -39,7 +39,7 @@ final class ActdExtension
     private static void start(ExtensionContext context) {
         if (!ServerLauncher.IS_JVM_SUPPORTED) {
             throw new ExtensionConfigurationException(
-                    "@ActdTest runs members inside this JVM, and they require Java 21 or newer, but this is Java "
+                    "@ActdTest runs members with the JDK of the tests, and they require Java 21 or newer, but this is Java "
                             + Runtime.version().feature()
                             + ". Run the tests on a newer JDK (Maven: -Djvm=JDK/bin/java);"
                             + " they can still be compiled for Java 17.");
@@ -48,7 +48,7 @@ final class ActdExtension
         context.getStore(NAMESPACE).put(context.getRequiredTestClass(), "started");
         var wanted = AnnotationSupport.findAnnotation(context.getRequiredTestClass(), ActdTest.class)
                 .orElseThrow();
-        var cluster = clusters(context).start(wanted.members());
+        var cluster = clusters(context).start(wanted);
         context.getStore(NAMESPACE).put(ActdCluster.class, cluster);
     }
 

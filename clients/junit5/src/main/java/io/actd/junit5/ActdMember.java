@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ public final class ActdMember {
     record AdministrativeState(long appliedIndex, String text) {}
 
     private final ServerLauncher launcher;
+    private final boolean separateProcess;
     private final Map<String, String> flags;
     private final TcpProxy clients;
     private @Nullable Server server;
@@ -29,11 +31,14 @@ public final class ActdMember {
     private AdministrativeState lastKnown = new AdministrativeState(0, "");
     private CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
-    ActdMember(ServerLauncher launcher, String name, String peerUrl, String cluster, Path dir) throws IOException {
+    ActdMember(ServerLauncher launcher, boolean separateProcess, String name, String peerUrl, String cluster, Path dir)
+            throws IOException {
         this.launcher = launcher;
+        this.separateProcess = separateProcess;
         this.clients = new TcpProxy("http://127.0.0.1:1");
         this.flags = MemberFlags.of(name, dir.resolve(name), clients.url(), peerUrl, cluster);
         flags.put("listen-client-urls", "http://127.0.0.1:0");
+        if (separateProcess) return; // JVMs that start side by side need the longer default timeouts
         flags.put("heartbeat-interval", "50");
         flags.put("election-timeout", "500");
     }
@@ -43,8 +48,18 @@ public final class ActdMember {
         return clients.url();
     }
 
+    /** Empty if the member was killed, or runs in this JVM. */
+    synchronized Optional<ProcessHandle> process() {
+        return server == null ? Optional.empty() : server.process();
+    }
+
+    /** Whether the process has ended without {@link #kill}, for example for lack of memory. */
+    private boolean hasCrashed() {
+        return process().filter(process -> !process.isAlive()).isPresent();
+    }
+
     synchronized boolean isLeader() {
-        return server != null && server.isLeader();
+        return server != null && !hasCrashed() && server.isLeader();
     }
 
     synchronized boolean isPartitioned() {
@@ -52,7 +67,7 @@ public final class ActdMember {
     }
 
     synchronized boolean isDisturbed() {
-        return disturbed;
+        return disturbed || hasCrashed();
     }
 
     /** The current state, or that at the time of the kill. */
@@ -83,23 +98,27 @@ public final class ActdMember {
 
     /** Starts the member, unless it is running. */
     synchronized void start() {
+        if (hasCrashed()) kill();
         if (server != null) return;
         stopping.join();
-        var started = launcher.start(flags);
+        var started = launcher.start(flags, separateProcess);
         clients.redirectTo(started.url());
         clients.acceptConnections();
         server = started;
         partitioned = false;
     }
 
-    /** Kills the member: its connections break, and it notifies neither clients nor peers. */
+    /**
+     * Kills the member: its connections break, and it notifies neither clients nor peers. A
+     * {@linkplain ActdTest#processes process} gets SIGKILL, and has exited when this returns.
+     */
     public synchronized void kill() {
         var killed = server;
         if (killed == null) return;
         administrativeState();
         disturbed = true;
         server = null;
-        killed.setPartitioned(true);
+        killed.kill();
         unchecked(clients::rejectConnections);
         clients.resume();
         stopping = CompletableFuture.runAsync(killed::close, task -> new Thread(task, "actd-kill").start());
@@ -108,19 +127,30 @@ public final class ActdMember {
     /**
      * Kills the member if it is running, and restarts it with its data. Returns when it serves clients, which needs a
      * quorum; {@link ActdCluster#restart} restarts all members.
+     *
+     * @throws IllegalStateException if the member fails to start. A process has 180 seconds, and the message contains
+     *     the end of its log.
      */
     public synchronized void restart() {
         kill();
         start();
     }
 
-    /** Pauses the member: its connections stay open, but it does not respond. */
+    /**
+     * Pauses the member: its connections stay open, but it does not respond. A {@linkplain ActdTest#processes process}
+     * gets SIGSTOP.
+     */
     public synchronized void pause() {
-        partition();
+        disturbed = true;
+        partitioned = true;
+        if (server != null) server.setPaused(true);
         clients.pause();
     }
 
-    /** Continues after {@link #pause}. The member now gets the requests that clients have sent meanwhile. */
+    /**
+     * Continues after {@link #pause}, and also ends a partition. The member now gets the requests that clients have
+     * sent meanwhile.
+     */
     public void resume() {
         heal();
     }
@@ -135,7 +165,10 @@ public final class ActdMember {
     /** Reverts {@link #partition} and {@link #pause}. */
     public synchronized void heal() {
         partitioned = false;
-        if (server != null) server.setPartitioned(false);
+        if (server != null) {
+            server.setPaused(false);
+            server.setPartitioned(false);
+        }
         clients.resume();
     }
 

@@ -37,4 +37,13 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 public @interface ActdTest {
     /** The number of members: 1, or 3 for tests in which members fail. */
     int members() default 1;
+
+    /**
+     * Whether each member runs in a JVM of its own, with a heap of at most 1 GiB. {@link ActdMember#kill} then sends
+     * SIGKILL, and {@link ActdMember#pause} SIGSTOP. The processes end with the test's JVM, even if that is killed.
+     *
+     * <p>The class fails with the end of a member's log if that member exits during its start, or does not serve
+     * clients within 180 seconds. It always fails on Windows, which lacks these signals.
+     */
+    boolean processes() default false;
 }

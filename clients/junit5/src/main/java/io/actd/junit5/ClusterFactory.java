@@ -25,7 +25,7 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
 
     private final Path dir;
     private final ServerLauncher launcher;
-    private final Map<Integer, CompletableFuture<ActdCluster>> early = new ConcurrentHashMap<>();
+    private final Map<ActdTest, CompletableFuture<ActdCluster>> early = new ConcurrentHashMap<>();
     private final Queue<CompletableFuture<Void>> pendingStops = new ConcurrentLinkedQueue<>();
 
     ClusterFactory() throws IOException {
@@ -34,20 +34,20 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
         launcher = new ServerLauncher(Files.createDirectory(dir.resolve("lib")));
     }
 
-    /** Starts a cluster in the background, for the next {@link #start} of that size. */
-    void startEarly(int members) {
-        early.put(members, CompletableFuture.supplyAsync(() -> startNew(members), task -> new Thread(task, "actd-start")
+    /** Starts a cluster in the background, for the next {@link #start} with an equal annotation. */
+    void startEarly(ActdTest wanted) {
+        early.put(wanted, CompletableFuture.supplyAsync(() -> startNew(wanted), task -> new Thread(task, "actd-start")
                 .start()));
     }
 
     /** An unused cluster that serves clients. */
-    ActdCluster start(int members) {
-        var started = early.remove(members);
-        return started == null ? startNew(members) : started.join();
+    ActdCluster start(ActdTest wanted) {
+        var started = early.remove(wanted);
+        return started == null ? startNew(wanted) : started.join();
     }
 
-    private ActdCluster startNew(int members) {
-        var cluster = create(members);
+    private ActdCluster startNew(ActdTest wanted) {
+        var cluster = create(wanted);
         var started = cluster.start();
         try (var client = cluster.connect()) {
             client.async().get("ready"); // loads the client's classes while the members load theirs
@@ -59,9 +59,9 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
         }
     }
 
-    private ActdCluster create(int members) {
+    private ActdCluster create(ActdTest wanted) {
         try {
-            return new ActdCluster(launcher, members, Files.createTempDirectory(dir, "cluster"));
+            return new ActdCluster(launcher, wanted, Files.createTempDirectory(dir, "cluster"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

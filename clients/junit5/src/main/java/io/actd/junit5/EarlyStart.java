@@ -65,7 +65,7 @@ public final class EarlyStart implements LauncherSessionListener {
     private void begin(ActdTest first) {
         try {
             clusters = new ClusterFactory();
-            clusters.startEarly(first.members());
+            clusters.startEarly(first);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,36 +1,36 @@
 package io.actd.junit5;
 
-import io.actd.testkit.ExternalMember;
-import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
-/** An etcd process that replaces the embedded member if {@code -Dactd.etcd=PATH} is set. */
-final class EtcdProcess implements Server {
+/** An etcd process that replaces a member of actd if {@code -Dactd.etcd=PATH} is set. */
+final class EtcdProcess extends ServerProcess {
     private static final int READ_TIMEOUT_MILLIS = 1000;
 
-    private final String url = "http://127.0.0.1:" + Ports.free();
-    private final ExternalMember process;
-    private volatile boolean paused;
+    private final String url;
 
     /** Returns when it serves clients. */
-    EtcdProcess(String program, Map<String, String> flags) throws IOException {
-        var command = new ArrayList<>(List.of(program));
-        command.addAll(MemberFlags.arguments(flags));
-        command.add("--listen-client-urls=" + url);
-        process = new ExternalMember(command, Map.of(), Path.of(flags.get("data-dir") + ".log"));
-        if (!process.awaitReadyOrExit()) {
-            throw new IOException("etcd did not start: " + process.log().tail(30));
-        }
+    EtcdProcess(String program, Map<String, String> flags) {
+        this(program, flags, "http://127.0.0.1:" + Ports.free());
+    }
+
+    private EtcdProcess(String program, Map<String, String> flags, String url) {
+        super(List.of(program), Map.of(), listeningAt(url, flags));
+        this.url = url;
+    }
+
+    private static Map<String, String> listeningAt(String url, Map<String, String> flags) {
+        var changed = new LinkedHashMap<>(flags);
+        changed.put("listen-client-urls", url);
+        return changed;
     }
 
     private boolean responseContains(String path, String text) {
@@ -52,7 +52,7 @@ final class EtcdProcess implements Server {
 
     @Override
     public boolean isLeader() {
-        return !paused && responseContains("/metrics", "etcd_server_is_leader 1");
+        return canRespond() && responseContains("/metrics", "etcd_server_is_leader 1");
     }
 
     @Override
@@ -68,17 +68,11 @@ final class EtcdProcess implements Server {
 
     @Override
     public void setPartitioned(boolean partitioned) {
-        paused = partitioned;
-        process.signal(partitioned ? "STOP" : "CONT");
+        setPaused(partitioned);
     }
 
     @Override
     public void advanceClock(Duration time) {
         Assumptions.assumeTrue(false, "the clock of etcd cannot be advanced");
-    }
-
-    @Override
-    public void close() {
-        process.close();
     }
 }

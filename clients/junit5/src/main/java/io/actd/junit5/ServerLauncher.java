@@ -1,11 +1,14 @@
 package io.actd.junit5;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.JarURLConnection;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -19,9 +22,9 @@ import java.util.Map;
 import java.util.jar.JarFile;
 
 /**
- * Starts members in an isolated class loader. It sees only the JDK and the server's jars, which are bundled in this
- * jar, so the test may use any version of Pekko, Scala, gRPC or Netty. {@code -Dactd.server.lib=DIR} uses the jars in
- * DIR instead.
+ * Starts members in an isolated class loader or in separate JVMs. Either sees only the JDK and the server's jars, which
+ * are bundled in this jar, so the test may use any version of Pekko, Scala, gRPC or Netty.
+ * {@code -Dactd.server.lib=DIR} uses the jars in DIR instead.
  */
 final class ServerLauncher implements AutoCloseable {
     private static final String BUNDLE = "/META-INF/actd-server/";
@@ -105,22 +108,31 @@ final class ServerLauncher implements AutoCloseable {
     }
 
     /** Starts a member, and returns when it serves clients. */
-    Server start(Map<String, String> flags) {
+    Server start(Map<String, String> flags, boolean separateProcess) {
         try {
             var etcd = System.getProperty("actd.etcd");
             if (etcd != null) return new EtcdProcess(etcd, flags);
+            if (separateProcess) return ActdProcess.start(classPath(), flags);
             var server = withServerClassLoader(() -> classes.loadClass("io.actd.junit5.server.EmbeddedServer")
                     .getConstructor(Map.class, String.class)
                     .newInstance(flags, System.getProperty("actd.log", "ERROR")));
             return (Server) Proxy.newProxyInstance(
                     Server.class.getClassLoader(),
                     new Class<?>[] {Server.class},
-                    (proxy, method, arguments) -> withServerClassLoader(() -> server.getClass()
-                            .getMethod(method.getName(), method.getParameterTypes())
-                            .invoke(server, arguments)));
-        } catch (ReflectiveOperationException | IOException e) {
+                    (proxy, method, arguments) -> method.isDefault()
+                            ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                            : withServerClassLoader(() -> server.getClass()
+                                    .getMethod(method.getName(), method.getParameterTypes())
+                                    .invoke(server, arguments)));
+        } catch (ReflectiveOperationException | IOException | URISyntaxException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private String classPath() throws URISyntaxException {
+        var paths = new ArrayList<String>();
+        for (var url : classes.getURLs()) paths.add(Path.of(url.toURI()).toString());
+        return String.join(File.pathSeparator, paths);
     }
 
     private interface Work {

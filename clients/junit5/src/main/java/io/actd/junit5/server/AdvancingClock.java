@@ -10,7 +10,6 @@ final class AdvancingClock implements Clock {
     private final AtomicLong aheadNanos = new AtomicLong();
 
     void advance(Duration time) {
-        if (time.isNegative()) throw new IllegalArgumentException("the clock cannot go back: " + time);
         aheadNanos.addAndGet(time.toNanos());
     }
 

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member inside the test's JVM. The proxy for {@code io.actd.junit5.Server} calls these methods by name, so the names
- * must match.
+ * A member inside the test's JVM, or inside that of {@code ServerMain}. The proxy for {@code io.actd.junit5.Server}
+ * calls these methods by name, so the names must match.
  */
 public final class EmbeddedServer {
     private static final Duration EXPIRY_TIMEOUT = Duration.ofSeconds(5);
@@ -118,8 +118,6 @@ public final class EmbeddedServer {
      * Moves this member's clock forward, to test how an application handles an expired lease. Requests in flight may
      * time out. Only the leader expires leases; there, this waits up to five seconds until the leases with less than a
      * second left have expired.
-     *
-     * @throws IllegalArgumentException if the time is negative
      */
     public void advanceClock(Duration time) {
         var member = node.member();

@@ -1,4 +1,4 @@
-/** The part that runs in the server's class loader. It exchanges only types of the JDK with the test. */
+/** The part that runs in the server's class loader or process. It exchanges only types of the JDK with the test. */
 @NullMarked
 package io.actd.junit5.server;
 

@@ -1,0 +1,132 @@
+package io.actd.junit5;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** A member in a JVM of its own. {@code io.actd.junit5.server.ServerMain} runs there, and describes the commands. */
+final class ActdProcess extends ServerProcess {
+    private static final int RESPONSE_TIMEOUT_MILLIS = 120_000;
+
+    /** These are meant for the test's JVM. A debugger's port or another collector would keep a member from starting. */
+    private static final Map<String, String> NO_INHERITED_OPTIONS =
+            Map.of("JAVA_TOOL_OPTIONS", "", "JDK_JAVA_OPTIONS", "", "_JAVA_OPTIONS", "");
+
+    private record Status(String url, boolean leader, long appliedIndex, String administrativeState) {}
+
+    private final Socket control;
+    private Status lastStatus;
+
+    /** Returns when the member serves clients. */
+    static ActdProcess start(String classPath, Map<String, String> flags) throws IOException {
+        try (var listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            listener.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
+            return new ActdProcess(classPath, flags, listener);
+        }
+    }
+
+    private ActdProcess(String classPath, Map<String, String> flags, ServerSocket listener) {
+        super(program(classPath, flags, listener.getLocalPort()), NO_INHERITED_OPTIONS, flags);
+        try {
+            control = listener.accept();
+            control.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
+        } catch (IOException e) {
+            throw abort("did not connect to the test", e);
+        }
+        lastStatus = call("status");
+    }
+
+    private static List<String> program(String classPath, Map<String, String> flags, int controlPort) {
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xms64m",
+                "-Xmx1g",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+ExitOnOutOfMemoryError",
+                "--enable-native-access=ALL-UNNAMED",
+                // A killed JVM does not delete the native libraries that it has unpacked.
+                "-Djava.io.tmpdir="
+                        + Path.of(requireNonNull(flags.get("data-dir"))).getParent(),
+                "-Dactd.log=" + System.getProperty("actd.log", "INFO")));
+        if (Runtime.version().feature() >= 24) command.add("--sun-misc-unsafe-memory-access=allow");
+        command.addAll(List.of("-cp", classPath, "io.actd.junit5.server.ServerMain", String.valueOf(controlPort)));
+        return command;
+    }
+
+    private Status call(String command) {
+        try {
+            control.getOutputStream().write((command + "\n").getBytes(UTF_8));
+            var in = new DataInputStream(control.getInputStream());
+            return new Status(
+                    in.readUTF(), in.readBoolean(), in.readLong(), new String(in.readNBytes(in.readInt()), UTF_8));
+        } catch (IOException e) {
+            throw abort("did not respond to the command '" + command + "'", e);
+        }
+    }
+
+    /** The current status, or the last one of a paused or dead process. */
+    private Status status() {
+        if (canRespond()) lastStatus = call("status");
+        return lastStatus;
+    }
+
+    @Override
+    public String url() {
+        return lastStatus.url();
+    }
+
+    @Override
+    public boolean isLeader() {
+        return status().leader();
+    }
+
+    @Override
+    public long appliedIndex() {
+        return status().appliedIndex();
+    }
+
+    @Override
+    public String administrativeState() {
+        return status().administrativeState();
+    }
+
+    /** A paused member need not learn of a partition, because {@link ActdMember#heal} ends both together. */
+    @Override
+    public void setPartitioned(boolean partitioned) {
+        if (canRespond()) lastStatus = call("partitioned " + partitioned);
+    }
+
+    @Override
+    public void setPaused(boolean paused) {
+        if (paused) lastStatus = status();
+        super.setPaused(paused);
+    }
+
+    @Override
+    public void advanceClock(Duration time) {
+        if (!canRespond()) throw new IllegalStateException("cannot advance the clock of a paused or dead process");
+        lastStatus = call("advance " + time.toNanos());
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        try {
+            control.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
