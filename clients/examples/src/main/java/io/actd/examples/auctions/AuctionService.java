@@ -2,6 +2,7 @@ package io.actd.examples.auctions;
 
 import com.typesafe.config.ConfigFactory;
 import io.actd.pekko.embedded.EmbeddedStore;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -11,6 +12,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ShardedDaemonProcess;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.management.javadsl.PekkoManagement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,15 @@ public final class AuctionService {
         // The coordinator reads the remembered entities from the journal, and has no lease to wait for.
         EmbeddedStore.available(system).toCompletableFuture().join();
 
+        start(system).exceptionally(failure -> {
+            LOG.error("cannot listen on port {}", config.getInt("auctions.http-port"), failure);
+            system.terminate();
+            return null;
+        });
+    }
+
+    /** Starts the actors and the HTTP server. The store must be available. */
+    static CompletionStage<ServerBinding> start(ActorSystem<?> system) {
         var sharding = ClusterSharding.get(system);
         sharding.init(Entity.of(Auction.TYPE, Auction::create));
         ShardedDaemonProcess.get(system)
@@ -37,16 +48,11 @@ public final class AuctionService {
         ClusterSingleton.get(system)
                 .init(SingletonActor.of(Janitor.create(), "janitor").withProps(DispatcherSelector.blocking()));
 
-        int port = config.getInt("auctions.http-port");
-        Http.get(system)
-                .newServerAt(config.getString("auctions.http-host"), port)
+        var config = system.settings().config();
+        return Http.get(system)
+                .newServerAt(config.getString("auctions.http-host"), config.getInt("auctions.http-port"))
                 .bind(new AuctionRoutes(sharding)
                         .routes()
-                        .orElse(PekkoManagement.get(system).getRoutes()))
-                .exceptionally(failure -> {
-                    LOG.error("cannot listen on port {}", port, failure);
-                    system.terminate();
-                    return null;
-                });
+                        .orElse(PekkoManagement.get(system).getRoutes()));
     }
 }
