@@ -39,7 +39,7 @@ public final class RevisionOrderChecker {
     private final Map<Long, Operation> writeAt = new HashMap<>();
     private final Map<Long, List<Operation>> othersAt = new TreeMap<>();
 
-    /** Each value has one operation, except that the repeated Lock calls of a lease all put the same key. */
+    /** A value has several operations only if a refused write or a Lock call is repeated. */
     private final ListMultimap<ByteString, Operation> byValue = ArrayListMultimap.create();
 
     private final UnknownDeletes unknownDeletes = new UnknownDeletes();
@@ -174,7 +174,7 @@ public final class RevisionOrderChecker {
             List<Operation> owners = byValue.get(identity(event));
             if (event.getType() == Event.EventType.PUT && !owners.isEmpty()) {
                 return owners.stream()
-                        .filter(owner -> !executed.contains(owner))
+                        .filter(owner -> !executed.contains(owner) && !(owner.outcome() instanceof Operation.Failure))
                         .findFirst()
                         .or(() -> unknownWriter(revision, events)) // only an undo may write a value again
                         .or(() -> Optional.of(owners.getLast()));

@@ -165,6 +165,12 @@ class RevisionOrderCheckerTest {
         assertEquals(List.of(Rule.NO_REJECTED_WRITE), violatedRules(List.of(PUT_A), rejected));
     }
 
+    @Test
+    void rejectedWriteRepeatedWithUnknownOutcome_mayBeInLog() {
+        Operation rejected = Histories.with(WRITE_A, new Operation.Failure("no"));
+        assertEquals(List.of(), violatedRules(List.of(PUT_A), rejected, unknown(WRITE_A.request(), 0)));
+    }
+
     /** Spec TX-9: for a read inside a txn, the txn's own revision is in the future, too. */
     @Test
     void txnReadingFutureRevision_mustChangeNothing() {
