@@ -157,6 +157,8 @@ class CorruptStoreTest {
 
     private static void stop(TestCluster cluster, List<TestMember> members) {
         cluster.assertAllEqual();
+        // A stopping member does not flush if it has applied more than its WAL has, as it may after a handover.
+        for (var member : members) awaitResult(member.api().afterFlush().toCompletableFuture());
         for (var member : members) {
             member.stop();
             cluster.network.close(member.id);
