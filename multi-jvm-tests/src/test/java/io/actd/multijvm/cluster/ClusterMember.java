@@ -34,7 +34,8 @@ public final class ClusterMember extends ServerProcess {
     record Devices(
             @Nullable FakeTime clock,
             @Nullable SmallDisk smallDisk,
-            @Nullable PowerLossDisk powerLossDisk) {}
+            @Nullable PowerLossDisk powerLossDisk,
+            @Nullable SlowDisk slowDisk) {}
 
     /** A member logs this when it starts from a checkpoint. */
     public static final String CHECKPOINT_LOADED = "loaded the key index from its checkpoint";
@@ -202,26 +203,21 @@ public final class ClusterMember extends ServerProcess {
         faults.record(Kind.DISK_FULL);
     }
 
-    /** Restarts the member so that {@link #slowDisk} can make every sync take this long. */
-    public void restartWithSyncDelay(Duration sync) {
-        stop();
-        relaunch(config().withEnvironment(slowness().environment(sync)));
-        awaitReady();
-    }
-
-    /** Makes the disk slow, and returns once a slow sync has been observed. */
-    public void slowDisk() {
-        slowness().begin(this);
+    /**
+     * Makes the disk slow, and returns once a slow sync has been observed.
+     *
+     * @param delay that of {@link FaultCluster#withSyncDelay}, because a running process cannot get another
+     */
+    public void slowDisk(Duration delay) {
+        var disk = requireNonNull(devices.slowDisk());
+        assertEquals(disk.delay(), delay, "the delay with which " + this + " was started");
+        disk.begin(this);
         faults.record(Kind.DISK_SLOW);
     }
 
     /** Undoes {@link #slowDisk}. */
     public void fastDisk() {
-        slowness().end();
-    }
-
-    private SlowDisk slowness() {
-        return new SlowDisk(config().dataDir().resolveSibling("slow"));
+        requireNonNull(devices.slowDisk()).end();
     }
 
     /** Flips a bit in the middle of the WAL. The member must be down. */
@@ -251,9 +247,8 @@ public final class ClusterMember extends ServerProcess {
         if (damaged) faults.record(Kind.STORE_DAMAGED);
     }
 
-    /** Restarts the member. It must log where its WAL is corrupt, and become a voter again. */
-    public void restartAndAssertWalCorruptionRepaired() {
-        restart();
+    /** Waits until the restarted member votes again. It must have logged where its WAL is corrupt. */
+    public void assertWalCorruptionRepaired() {
         awaitVote();
         assertTrue(hasLogged(WalFile.LOCATION), () -> log().tail(50));
         faults.record(Kind.WAL_CORRUPTED);

@@ -1,5 +1,11 @@
 package io.actd.multijvm.cluster;
 
+import java.io.Closeable;
+import java.util.Random;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Collections;
+import io.actd.testkit.fault.Scenario;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,20 +43,13 @@ import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The cluster of a fault test, with a method for each fault that concerns several members.
- *
- * <p>After a test that has not failed, this extension heals the network and starts or resumes every member. If the test
- * has started a {@link #load}, it then stops the clients and checks their history. In the end it kills every process.
+ * The cluster of a fault test, with a method for each fault that concerns several members. A test gets it from a
+ * {@link ClusterExtension}.
  */
-public final class FaultCluster extends Members<ClusterMember>
-        implements AfterTestExecutionCallback, AfterEachCallback {
-    private static final List<Duration> PAUSES =
-            Stream.of(5, 30, 1, 15).map(Duration::ofSeconds).toList();
+public final class FaultCluster extends Members<ClusterMember> implements Closeable {
     private static final List<String> COMMON_FLAGS =
             List.of("--initial-cluster-token=faults", "--experimental-watch-progress-notify-interval=500ms");
 
@@ -58,9 +57,13 @@ public final class FaultCluster extends Members<ClusterMember>
     private static final int IN_FLIGHT = Integer.getInteger("faults.flight", 8);
 
     private static final int SCALE = Integer.getInteger("faults.scale", 1);
-    private static final boolean KEEP_LOGS = Boolean.getBoolean("faults.logs");
-    private static final long SEED = Long.getLong("faults.seed", 1);
+    private static final long SEED = Long.getLong("faults.seed", new Random().nextInt(Integer.MAX_VALUE));
 
+    static {
+        System.out.println("The fault tests use -Dfaults.seed=" + SEED);
+    }
+
+    private final Random random = new Random(SEED);
     private final Servers servers = new Servers();
     private final Network network = new Network(this::running);
     private final FaultCounters faults = new FaultCounters();
@@ -73,17 +76,25 @@ public final class FaultCluster extends Members<ClusterMember>
     /** Whether the members use mutual TLS and authentication. */
     private boolean secure = Boolean.getBoolean("faults.secure");
 
+    private final Map<String, String> environment = new HashMap<>();
     private boolean proxies;
     private boolean powerLossDisks;
     private int diskMebibytes;
-    private SmallDiskContent diskContent = SmallDiskContent.LOG_AND_STORE;
+    private List<SmallDiskContent> diskContents = List.of();
     private String fakeClockMember = "";
+    private Duration syncDelay = Duration.ZERO;
     private @Nullable NetworkNamespaces namespaces;
     private @Nullable PacketLoss packetLoss;
+    private @Nullable ManagedCluster managed;
+
+    /** What the clients of earlier tests have recorded. */
+    private Load.Past past = Load.Past.none();
+
+    /** The clients of the current test. */
     private @Nullable Load load;
 
     /** Starts no process yet. */
-    public FaultCluster() {
+    FaultCluster() {
         super(List.of());
         resources.register(servers::closeAll);
     }
@@ -93,14 +104,39 @@ public final class FaultCluster extends Members<ClusterMember>
         return n * SCALE;
     }
 
-    /** The length of the pause in this round of a test: first five seconds, in later rounds one to thirty. */
-    public static Duration pause(int round) {
-        return PAUSES.get(round % PAUSES.size());
-    }
-
-    /** The seed of the clients' random requests: {@code -Dfaults.seed}. */
+    /** The seed of the tests' random choices: {@code -Dfaults.seed}, or else a new one in each JVM. */
     public static long seed() {
         return SEED;
+    }
+
+    /** The source of a test's random choices. */
+    public Random random() {
+        return random;
+    }
+
+    /** Runs the members with the launcher's own JVM options, instead of those that make tests faster. */
+    public FaultCluster withDefaultJvmOptions() {
+        environment.put("ACTD_JAVA_OPTS", "");
+        return this;
+    }
+
+    /** Runs the members on the oldest supported JDK, if {@code -Dactd.jdk21} names its directory. */
+    public FaultCluster onJdk21() {
+        var home = System.getProperty("actd.jdk21", "");
+        if (!home.isEmpty()) environment.put("ACTD_JAVA_HOME", home);
+        return this;
+    }
+
+    /** Stores the members' data in RocksDB, which is the default on arm64 and macOS. */
+    public FaultCluster onRocksDb() {
+        environment.put("ETCD_BACKEND", "rocksdb");
+        return this;
+    }
+
+    /** Lets {@link ClusterMember#slowDisk} make every sync of the WAL take this long. */
+    public FaultCluster withSyncDelay(Duration delay) {
+        syncDelay = delay;
+        return this;
     }
 
     /** Connects the members through proxies, so that the test can partition them. */
@@ -123,12 +159,6 @@ public final class FaultCluster extends Members<ClusterMember>
         return this;
     }
 
-    /** Skips the test if {@link #losePackets} is not possible here. */
-    public FaultCluster withPacketLoss() {
-        assumeTrue(PacketLoss.isPossible(), "only root with nftables can lose packets");
-        return this;
-    }
-
     /** Gives each member its own network namespace, for {@link #unplug}. */
     public FaultCluster inNetworkNamespaces() {
         assumeTrue(NetworkNamespaces.isPossible(), "only root with iproute2 can have network namespaces");
@@ -138,11 +168,11 @@ public final class FaultCluster extends Members<ClusterMember>
         return this;
     }
 
-    /** Gives each member a disk of this size that holds only the given part of its data. */
-    public FaultCluster onDisksOf(int mebibytes, SmallDiskContent what) {
+    /** Gives each member a disk of this size, which holds only the part of its data that is listed at its index. */
+    public FaultCluster onDisksOf(int mebibytes, SmallDiskContent... contents) {
         assumeTrue(SmallDisk.isPossible(), "only root can mount small disks");
         diskMebibytes = mebibytes;
-        diskContent = what;
+        diskContents = List.of(contents);
         return this;
     }
 
@@ -170,11 +200,17 @@ public final class FaultCluster extends Members<ClusterMember>
         var all =
                 new ArrayList<>(MemberFlags.managed(ManagedCluster.INITIAL_MEMBERS, peerUrls, servers.newDirectory()));
         all.addAll(List.of(flags));
-        return new ManagedCluster(
+        managed = new ManagedCluster(
                 this,
                 configs.stream()
                         .map(config -> config.in("", config.name(), withCommonFlags(all)))
                         .toList());
+        return managed;
+    }
+
+    /** The processes that {@link #managed(int, String...)} has prepared. */
+    public ManagedCluster managed() {
+        return requireNonNull(managed);
     }
 
     private static String[] withCommonFlags(List<String> flags) {
@@ -183,7 +219,7 @@ public final class FaultCluster extends Members<ClusterMember>
 
     private List<ServerConfig> configure(int size) {
         return IntStream.rangeClosed(1, size)
-                .mapToObj(i -> connect(servers.configure(program).in("", "m" + i)))
+                .mapToObj(i -> connect(servers.configure(program).in("", "m" + i).withEnvironment(environment)))
                 .toList();
     }
 
@@ -203,6 +239,7 @@ public final class FaultCluster extends Members<ClusterMember>
         var config = usual;
         SmallDisk smallDisk = null;
         if (diskMebibytes > 0) {
+            var diskContent = diskContents.get(members().size());
             var elsewhere = servers.newDirectory();
             smallDisk = resources.register(
                     SmallDisk.mount(diskContent == SmallDiskContent.LOG ? elsewhere : home, diskMebibytes));
@@ -215,8 +252,12 @@ public final class FaultCluster extends Members<ClusterMember>
                         PowerLossDisk.mount(home, servers.newDirectory().resolve("disk")))
                 : null;
         var clock = fakeClockMember.equals(usual.name()) ? new FakeTime(home.resolve("offset")) : null;
-        var complete = clock == null ? config : config.withEnvironment(clock.environment());
-        var devices = new ClusterMember.Devices(clock, smallDisk, powerLossDisk);
+        var slowDisk = syncDelay.isZero() ? null : new SlowDisk(home.resolve("slow"), syncDelay);
+        var variables = new HashMap<>(config.environment());
+        if (clock != null) variables.putAll(clock.environment());
+        if (slowDisk != null) variables.putAll(slowDisk.environment());
+        var complete = config.withEnvironment(variables);
+        var devices = new ClusterMember.Devices(clock, smallDisk, powerLossDisk, slowDisk);
         var member = servers.launchWith(logFile -> new ClusterMember(complete, logFile, faults, devices));
         resources.register(member::close);
         add(member);
@@ -241,12 +282,19 @@ public final class FaultCluster extends Members<ClusterMember>
 
     /** Starts the default clients, which pause this long between two calls, and returns once writes succeed. */
     public Load lightLoad(Duration thinkTime) {
-        load = Load.start(members(), thinkTime, SEED);
+        load = Load.start(members(), thinkTime, random.nextLong(), past);
         if (program != ServerUnderTest.ETCD) {
             load.expiringPuts();
             load.quotaWriters();
         }
-        return load.awaitWrites(100);
+        return load.awaitWrites(50);
+    }
+
+    /** Plays the scenario {@code -Dfaults.scale} times. Starts the default {@link #load} unless the test has one. */
+    public void play(Scenario scenario) {
+        assertEquals(scenario.members(), members().size(), "the members of " + scenario);
+        var clients = load == null ? load() : load;
+        for (int i = 0; i < SCALE; i++) scenario.playOn(new LoadedCluster(this, clients, random));
     }
 
     /** Partitions the member from the other running members, in both directions. */
@@ -293,6 +341,7 @@ public final class FaultCluster extends Members<ClusterMember>
 
     /** Starts dropping this percentage of the packets between members, and returns once some were dropped. */
     public void losePackets(int percent) {
+        assumeTrue(PacketLoss.isPossible(), "only root with nftables can lose packets");
         var loss = PacketLoss.of(
                 percent,
                 members().stream().map(member -> member.config().peerPort()).toList());
@@ -301,11 +350,20 @@ public final class FaultCluster extends Members<ClusterMember>
         faults.record(Kind.PACKETS_LOST);
     }
 
+    /** Heals the network, resumes the paused members, and starts those that are down. */
+    public void heal() {
+        healNetwork();
+        members().stream()
+                .filter(member -> member.isAlive() && member.isPaused())
+                .forEach(ClusterMember::resume);
+        restartAll();
+    }
+
     /**
      * Ends all partitions, delivers the data that they held back, reconnects unplugged members, widens narrow links,
      * and stops packet loss.
      */
-    public void heal() {
+    private void healNetwork() {
         network.heal();
         if (namespaces != null) namespaces.plugIn();
         if (packetLoss != null) packetLoss.close();
@@ -334,6 +392,23 @@ public final class FaultCluster extends Members<ClusterMember>
     /** Kills all members at once. */
     public void killAll() {
         members().parallelStream().forEach(ClusterMember::kill);
+    }
+
+    /** Kills between one and all members at random, and returns them. */
+    public List<ClusterMember> killSome() {
+        var shuffled = new ArrayList<>(members());
+        Collections.shuffle(shuffled, random);
+        var killed = shuffled.subList(0, 1 + random.nextInt(shuffled.size()));
+        killed.forEach(ClusterMember::kill);
+        return killed;
+    }
+
+    /** Kills some members, and starts them again without waiting. The first member returns at a new peer address. */
+    public void killAndLaunchSome() {
+        for (var member : killSome()) {
+            if (member == member(0)) member.relaunchAtNewAddress();
+            else member.relaunch();
+        }
     }
 
     /** Sends SIGTERM to these members at once, and returns when they have exited. */
@@ -389,41 +464,41 @@ public final class FaultCluster extends Members<ClusterMember>
         faults.record(Kind.ADD);
     }
 
-    @Override
-    public void afterTestExecution(ExtensionContext context) {
-        boolean passed = false;
-        try {
-            if (context.getExecutionException().isPresent()) return;
-            heal();
-            members().stream()
-                    .filter(member -> member.isAlive() && member.isPaused())
-                    .forEach(ClusterMember::resume);
-            restartAll();
-            if (load == null) awaitEqualHashes(members());
-            else verify(load, context.getRequiredTestClass().getSimpleName());
-            passed = true;
-        } finally {
-            if (load != null) count(load, passed);
+    /**
+     * Heals all faults. If the test has started a {@link #load}, stops the clients and checks their history. Otherwise
+     * it only compares the members' hashes.
+     */
+    void verify(String testName) {
+        heal();
+        if (load == null) {
+            awaitEqualHashes(members());
+            return;
         }
+        var verifier = new HistoryVerifier(load);
+        System.out.printf("%s: %s; faults: %s%n", testName, verifier.summary(), faults.counts());
+        assertEquals(List.of(), verifier.problems(), "-Dfaults.seed=" + SEED);
+        members().forEach(verifier::assertStoredBy);
     }
 
-    private void verify(Load finishing, String testName) {
-        var verifier = new HistoryVerifier(finishing);
-        System.out.printf("%s: %s; faults: %s%n", testName, verifier.summary(), faults.counts());
-        assertEquals(List.of(), verifier.problems(), "seed " + SEED);
-        members().forEach(verifier::assertStoredBy);
+    /** Stops the clients of a test, and adds what happened in it to the {@link TestCounters}. */
+    void endTest(boolean passed) {
+        if (load != null) {
+            load.abandon();
+            count(load, passed);
+            past = load.past();
+        }
+        load = null;
+        faults.reset();
     }
 
     private void count(Load finished, boolean passed) {
         TestCounters.addRun(passed, finished.recorder().count());
         if (secure) TestCounters.add("runs with TLS and authentication", 1);
-        if (MemberFlags.isManaged(member(0).config().extraFlags())) TestCounters.add("runs with managed membership", 1);
+        if (managed != null) TestCounters.add("runs with managed membership", 1);
         finished.extensionCounts().forEach(TestCounters::add);
         faults.counts().forEach((kind, times) -> TestCounters.add(kind.row(), times));
         TestCounters.add(
                 "lease expiries checked", finished.leases().overdueRounds.size());
-        TestCounters.add("starts from an index checkpoint", timesLogged(ClusterMember.CHECKPOINT_LOADED));
-        TestCounters.add("snapshot transfers resumed", timesLogged(ClusterMember.TRANSFER_RESUMED));
     }
 
     /** The number of log lines with this text, of all members and all their starts. */
@@ -434,12 +509,17 @@ public final class FaultCluster extends Members<ClusterMember>
                 .count();
     }
 
+    void keepLogs(ExtensionContext context) {
+        servers.keepLogs(context);
+    }
+
+    /** Kills every process, and removes the devices and directories. */
     @Override
-    public void afterEach(ExtensionContext context) throws IOException {
+    public void close() throws IOException {
         try (resources) {
-            if (load != null) load.abandon();
-            heal();
-            if (KEEP_LOGS || context.getExecutionException().isPresent()) servers.keepLogs(context);
+            healNetwork();
+            TestCounters.add("starts from an index checkpoint", timesLogged(ClusterMember.CHECKPOINT_LOADED));
+            TestCounters.add("snapshot transfers resumed", timesLogged(ClusterMember.TRANSFER_RESUMED));
         }
     }
 }

@@ -48,6 +48,10 @@ final class FaultCounters {
         seen.merge(kind, 1, Integer::sum);
     }
 
+    synchronized void reset() {
+        seen.clear();
+    }
+
     synchronized Map<Kind, Integer> counts() {
         return new EnumMap<>(seen);
     }

@@ -50,6 +50,11 @@ public final class Flood implements AutoCloseable {
         return completed.get();
     }
 
+    /** Starts no further operation. */
+    void stop() {
+        threads.shutdown();
+    }
+
     /** Starts no further operation, and waits for those in flight. */
     public void finish() {
         threads.close();

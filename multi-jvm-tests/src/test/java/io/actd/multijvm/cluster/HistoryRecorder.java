@@ -1,5 +1,6 @@
 package io.actd.multijvm.cluster;
 
+import java.util.stream.Stream;
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
@@ -36,10 +37,25 @@ public final class HistoryRecorder {
             EtcdError.UNDO_CONFLICT.text());
 
     private final List<Operation> operations = new ArrayList<>(); // guarded by this
+    private final List<Operation> earlierWrites;
     private final Set<Long> mayExpire = ConcurrentHashMap.newKeySet();
     private final AtomicInteger clients = new AtomicInteger();
     private long markNanos = System.nanoTime(); // guarded by this
     private int writesSinceMark; // guarded by this
+
+    /** A recorder for a new cluster. */
+    HistoryRecorder() {
+        earlierWrites = List.of();
+    }
+
+    /** A recorder for the next test on the same cluster. The writes of earlier tests explain the earlier revisions. */
+    HistoryRecorder(HistoryRecorder previous) {
+        earlierWrites = previous.withEarlierWrites().stream()
+                .filter(operation -> !(operation.request() instanceof RangeRequest))
+                .toList();
+        mayExpire.addAll(previous.mayExpire);
+        clients.set(previous.clients.get());
+    }
 
     /** Makes the call and records it. */
     CallOutcome call(int client, String server, Message request, Supplier<Message> call) {
@@ -93,7 +109,7 @@ public final class HistoryRecorder {
 
     /** The newest revision known to be compacted; -1 if there was no compaction. */
     synchronized long compacted() {
-        return operations.stream()
+        return withEarlierWrites().stream()
                 .filter(operation -> operation.request() instanceof CompactionRequest)
                 .filter(operation -> switch (operation.outcome()) {
                     case Operation.Success succeeded -> true;
@@ -147,7 +163,13 @@ public final class HistoryRecorder {
         return writesSinceMark;
     }
 
+    /** The operations of this test. */
     synchronized List<Operation> operations() {
         return List.copyOf(operations);
+    }
+
+    /** The operations of this test, after those of earlier tests that were no reads. */
+    synchronized List<Operation> withEarlierWrites() {
+        return Stream.concat(earlierWrites.stream(), operations.stream()).toList();
     }
 }

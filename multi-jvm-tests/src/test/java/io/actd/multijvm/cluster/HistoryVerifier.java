@@ -1,5 +1,6 @@
 package io.actd.multijvm.cluster;
 
+import io.actd.testkit.TestSize;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.multijvm.client.Await;
@@ -21,9 +22,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Runs all checkers on the history that the clients of a fault test recorded. */
-public final class HistoryVerifier {
+final class HistoryVerifier {
     private static final int WINDOW_OPERATIONS = 20;
-    private static final int MAX_WINDOWS = 1_000;
+    private static final int MAX_WINDOWS = TestSize.of(200, 1_000);
 
     private final Load load;
     private final History history;
@@ -32,7 +33,7 @@ public final class HistoryVerifier {
     private final long compacted;
 
     /** Stops the load. All members must be running. */
-    public HistoryVerifier(Load load) {
+    HistoryVerifier(Load load) {
         var recorded = load.finish();
         this.load = load;
         this.history = ExpiringPuts.resolve(recorded);
@@ -44,10 +45,10 @@ public final class HistoryVerifier {
     }
 
     /** Describes each violation of a guarantee. */
-    public List<String> problems() {
+    List<String> problems() {
         return Stream.of(
                         RevisionOrderChecker.check(history),
-                        WindowedLinearizabilityChecker.sample(history, WINDOW_OPERATIONS, MAX_WINDOWS)
+                        WindowedLinearizabilityChecker.sample(history, load.startRevision(), WINDOW_OPERATIONS, MAX_WINDOWS)
                                 .failures(),
                         QuotaChecker.check(history.log(), load.usages()),
                         LeaseChecker.check(history, leases, 1),
@@ -60,7 +61,7 @@ public final class HistoryVerifier {
     /**
      * Asserts that the member has the keys, the hash (spec MT-15) and the events that follow from what the clients saw.
      */
-    public void assertStoredBy(ServerProcess member) {
+    void assertStoredBy(ServerProcess member) {
         long revision = model.revision();
         var events = history.log().stream()
                 .filter(event -> event.getKv().getModRevision() > compacted)
@@ -80,13 +81,13 @@ public final class HistoryVerifier {
     }
 
     /** The size of the history, for the log. */
-    public String summary() {
-        int operations = history.operations().size();
+    String summary() {
+        int operations = load.recorder().operations().size();
         return "%d operations, %d without a response, %d revisions, %d leases, overdue rounds %s"
                 .formatted(
                         operations,
                         operations - load.recorder().count(),
-                        model.revision(),
+                        model.revision() - load.startRevision() + 1,
                         leases.size(),
                         new TreeSet<>(load.leases().overdueRounds));
     }

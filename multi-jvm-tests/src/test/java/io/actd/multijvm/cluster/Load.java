@@ -1,5 +1,6 @@
 package io.actd.multijvm.cluster;
 
+import io.actd.protocol.mvcc.Event;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.Await;
@@ -52,32 +53,46 @@ public final class Load {
     private static final Duration BETWEEN_EXPIRING_PUTS = Duration.ofMillis(200);
     private static final Duration AFTER_UNKNOWN_OUTCOME = Duration.ofSeconds(1);
 
+    /**
+     * What the earlier tests on a cluster have recorded.
+     *
+     * @param log all events since revision 2
+     */
+    record Past(HistoryRecorder recorder, List<Event> log) {
+        static Past none() {
+            return new Past(new HistoryRecorder(), List.of());
+        }
+    }
+
     private final List<ClusterMember> servers;
     private final Duration thinkTime;
     private final SplittableRandom random;
-    private final HistoryRecorder recorder = new HistoryRecorder();
+    private final HistoryRecorder recorder;
     private final LeaseRecorder leases = new LeaseRecorder();
-    private final WatchLoad watches = new WatchLoad(leases::onEvent);
+    private final WatchLoad watches;
+    private final Throttle throttle = new Throttle();
     private final List<Thread> clients = new ArrayList<>();
     private final List<Flood> floods = new ArrayList<>();
     private final List<QuotaWriter> quotaWriters = new ArrayList<>();
     private final CompactingClient compactor;
     private volatile boolean stopped;
 
-    private Load(List<ClusterMember> servers, Duration thinkTime, long seed) {
+    private Load(List<ClusterMember> servers, Duration thinkTime, long seed, Past past) {
         this.servers = servers;
         this.thinkTime = thinkTime;
         this.random = new SplittableRandom(seed);
+        this.recorder = new HistoryRecorder(past.recorder());
+        this.watches = new WatchLoad(past.log(), leases::onEvent);
         this.compactor = new CompactingClient(client(0), random.split(), watches::seen);
     }
 
     /**
      * Starts the default clients.
      *
-     * @param thinkTime the pause of a client between two calls, which leaves processor time to members that start
+     * @param thinkTime the shortest pause of a client between two calls
      */
-    public static Load start(List<ClusterMember> servers, Duration thinkTime, long seed) {
-        var load = new Load(servers, thinkTime, seed);
+    static Load start(List<ClusterMember> servers, Duration thinkTime, long seed, Past past) {
+        var load = new Load(servers, thinkTime, seed, past);
         load.watches.add(servers, WatchLoad.everything());
         for (var server : servers) {
             load.watches.add(List.of(server), WatchLoad.everything().setPrevKv(true));
@@ -86,7 +101,7 @@ public final class Load {
         var withProgress = WatchLoad.everything().setProgressNotify(true);
         load.watches.add(servers, withProgress.clone().addFilters(FilterType.NOPUT));
         load.watches.add(servers.reversed(), withProgress.setPrevKv(true).addFilters(FilterType.NODELETE));
-        load.repeat(load.compactor.client(), Long.MAX_VALUE, load.compactor::step);
+        load.repeatThrottled(load.compactor.client(), load.compactor::step);
         for (int i = 0; i < WRITERS; i++) load.writer(i);
         for (int i = 0; i < LEASE_HOLDERS; i++) load.leaseHolder(i, Long.MAX_VALUE, RENEWALS);
         return load;
@@ -113,10 +128,17 @@ public final class Load {
                 }));
     }
 
+    private void repeatThrottled(RecordingClient client, BooleanSupplier step) {
+        repeat(client, Long.MAX_VALUE, () -> {
+            throttle.pause();
+            return stopped || step.getAsBoolean();
+        });
+    }
+
     private void writer(int first) {
         var client = client(first);
         var requests = new RandomRequests(client.number(), random.split());
-        repeat(client, Long.MAX_VALUE, () -> switch (requests.choose(16)) {
+        repeatThrottled(client, () -> switch (requests.choose(16)) {
             case 0 -> client.call(requests.past(watches.seen())).isKnown();
             case 1 -> client.call(requests.one(false)).isKnown();
             case 2, 3 -> client.call(requests.delete()).isKnown();
@@ -142,7 +164,7 @@ public final class Load {
     private void reader(ClusterMember server) {
         var client = new RecordingClient(List.of(server), 0, recorder);
         var requests = new RandomRequests(client.number(), random.split());
-        repeat(client, Long.MAX_VALUE, () -> {
+        repeatThrottled(client, () -> {
             var request =
                     switch (requests.choose(8)) {
                         case 0 -> requests.all(false);
@@ -195,7 +217,7 @@ public final class Load {
     public void expiringPuts() {
         var client = client(0);
         var sent = new AtomicLong();
-        repeat(client, Long.MAX_VALUE, () -> {
+        repeatThrottled(client, () -> {
             Await.elapse(BETWEEN_EXPIRING_PUTS);
             var put = ExpiringPuts.put(client.number(), sent.getAndIncrement());
             var options = ExpiringPuts.optionsOf(put);
@@ -213,7 +235,7 @@ public final class Load {
             var client = client(i);
             var writer = new QuotaWriter(client, random.split(), () -> stopped);
             quotaWriters.add(writer);
-            repeat(client, Long.MAX_VALUE, writer::runRound);
+            repeatThrottled(client, writer::runRound);
         }
     }
 
@@ -234,8 +256,10 @@ public final class Load {
 
     /** Keeps this many random requests in flight on one connection to each member, until the end. */
     public Load addConcurrentRequests(int atEach) {
-        floods.add(
-                flood(atEach * servers.size(), RecordingClient.CALL_TIMEOUT, requests -> requests.any(watches.seen())));
+        floods.add(flood(atEach * servers.size(), RecordingClient.CALL_TIMEOUT, requests -> {
+            throttle.pause();
+            return requests.any(watches.seen());
+        }));
         return this;
     }
 
@@ -274,14 +298,19 @@ public final class Load {
     /** Waits until this many writes that begin from now on are acknowledged. */
     public Load awaitWrites(int count) {
         recorder.mark();
-        Await.count("acknowledged writes", count, recorder::writesSinceMark);
+        atFullSpeed(() -> Await.count("acknowledged writes", count, recorder::writesSinceMark));
         return this;
+    }
+
+    /** Takes these steps while the clients are not throttled. */
+    public void atFullSpeed(Runnable steps) {
+        throttle.atFullSpeed(steps);
     }
 
     /** Lets the clients run for this time, and returns whether no write that began in this time was acknowledged. */
     public boolean writesStallFor(Duration time) {
         recorder.mark();
-        Await.elapse(time);
+        atFullSpeed(() -> Await.elapse(time));
         return recorder.writesSinceMark() == 0;
     }
 
@@ -293,8 +322,8 @@ public final class Load {
     /** Waits until none of the {@link #extensionCounts} is 0, if the load uses the extensions. */
     public void awaitExtensionsUsed() {
         if (quotaWriters.isEmpty()) return;
-        Await.pollSlowly("every extension is used", () -> Optional.of(extensionCounts())
-                .filter(counts -> !counts.containsValue(0L)));
+        atFullSpeed(() -> Await.pollSlowly("every extension is used", () -> Optional.of(extensionCounts())
+                .filter(counts -> !counts.containsValue(0L))));
     }
 
     /** How often the clients have used actd's extensions, by the rows of the totals of {@code testing/soak}. */
@@ -320,17 +349,30 @@ public final class Load {
         return leases;
     }
 
+    /** The first revision that these clients may have made. */
+    long startRevision() {
+        return watches.startRevision();
+    }
+
+    /** What the next test on this cluster must know, once this load is finished. */
+    Past past() {
+        return new Past(recorder, watches.events());
+    }
+
     /** Stops all clients, makes a last put at each member, and waits until every watch has delivered it. */
     History finish() {
         stopped = true;
-        floods.forEach(Flood::finish);
-        clients.forEach(Load::join);
+        floods.forEach(Flood::stop);
+        atFullSpeed(() -> {
+            floods.forEach(Flood::finish);
+            clients.forEach(Load::join);
+        });
         compactor.finish();
         awaitExpiryOfAllLeases();
         servers.forEach(this::putLast);
         watches.awaitAll(recorder.lastRevision());
         watches.stop();
-        return new History(recorder.operations(), watches.events(), watches.parts(), recorder.mayExpire());
+        return new History(recorder.withEarlierWrites(), watches.events(), watches.parts(), recorder.mayExpire());
     }
 
     /** Every lease that is not renewed must expire. */
@@ -353,7 +395,7 @@ public final class Load {
     }
 
     /** Stops all clients without waiting for their calls. */
-    public void abandon() {
+    void abandon() {
         stopped = true;
         watches.abandon();
         floods.forEach(Flood::close);

@@ -1,5 +1,7 @@
 package io.actd.multijvm.cluster;
 
+import io.actd.protocol.extension.MembershipSettings;
+import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.protocol.extension.ClusterStatusRequest;
@@ -26,11 +28,12 @@ import java.util.stream.Stream;
  * The processes {@code m1}, {@code m2}… of a cluster with managed membership and three voters, of which the first three
  * are the initial members. Their command lines differ only in name, zone, directory and ports.
  *
- * <p>This class only starts processes and reads the cluster's status. It sends no administrative request.
+ * <p>This class starts processes, sets the grace periods and reads the cluster's status. It changes no membership.
  */
 public final class ManagedCluster {
     static final List<String> INITIAL_MEMBERS = List.of("m1", "m2", "m3");
 
+    private static final String ZONE_FLAG = "--zone=";
     private static final int VOTERS = INITIAL_MEMBERS.size();
     private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
@@ -42,10 +45,20 @@ public final class ManagedCluster {
         configs.forEach(config -> unstarted.put(config.name(), config));
     }
 
-    /** Assigns these zones to {@code m1}, {@code m2}… before they start. */
+    /** Assigns these zones to {@code m1}, {@code m2}… before they start. The other processes get none. */
     public ManagedCluster inZones(String... zones) {
         var next = List.of(zones).iterator();
-        unstarted.replaceAll((name, config) -> config.with("--zone=" + next.next()));
+        unstarted.replaceAll((name, config) -> next.hasNext() ? config.with(ZONE_FLAG + next.next()) : config);
+        return this;
+    }
+
+    /** Sets how long a voter may be silent before it loses its vote, and a replica before it is removed. */
+    public ManagedCluster setGracePeriods(Duration ofVoters, Duration ofReplicas) {
+        var settings = MembershipSettings.newBuilder()
+                .setVoterGraceMillis(ofVoters.toMillis())
+                .setReplicaGraceMillis(ofReplicas.toMillis());
+        var request = MembershipSetRequest.newBuilder().setSettings(settings).build();
+        cluster.leader().callUntilDone(ExtensionGrpc.getMembershipSetMethod(), request);
         return this;
     }
 
@@ -68,11 +81,15 @@ public final class ManagedCluster {
     }
 
     /**
-     * Starts the next process, with its own name, addresses and empty disk. The clients of the killed member move to
-     * it.
+     * Starts the next process in the zone of the killed member, with its own name, addresses and empty disk. The clients
+     * of the killed member move to it.
      */
     public void launchInPlaceOf(ClusterMember killed) {
-        killed.relaunch(unstarted.pollFirstEntry().getValue());
+        var next = unstarted.pollFirstEntry().getValue();
+        var zone = killed.config().extraFlags().stream()
+                .filter(flag -> flag.startsWith(ZONE_FLAG))
+                .findFirst();
+        killed.relaunch(zone.map(next::with).orElse(next));
     }
 
     /**
@@ -128,13 +145,20 @@ public final class ManagedCluster {
     /** The members of this zone. */
     public List<ClusterMember> zone(String zone) {
         return cluster.members().stream()
-                .filter(member -> member.config().extraFlags().contains("--zone=" + zone))
+                .filter(member -> member.config().extraFlags().contains(ZONE_FLAG + zone))
                 .toList();
     }
 
-    /** The membership changes so far, oldest first. */
-    public List<MembershipEvent> events() {
-        return status().getManaged().getEventsList();
+    /** The version of the membership, which each change increases. */
+    public long version() {
+        return status().getManaged().getVersion();
+    }
+
+    /** The membership changes after this {@link #version}, oldest first. */
+    public List<MembershipEvent> eventsAfter(long version) {
+        return status().getManaged().getEventsList().stream()
+                .filter(event -> event.getVersion() > version)
+                .toList();
     }
 
     private List<ClusterMember> runningVoters(ClusterStatusResponse status) {

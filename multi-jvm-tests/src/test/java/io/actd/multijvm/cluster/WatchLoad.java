@@ -1,5 +1,6 @@
 package io.actd.multijvm.cluster;
 
+import java.util.stream.Stream;
 import io.actd.multijvm.client.Await;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.mvcc.Event;
@@ -15,15 +16,25 @@ import java.util.function.Consumer;
  * compacted.
  */
 final class WatchLoad {
+    private final List<Event> earlierEvents;
     private final Consumer<Event> onEvent;
     private final List<ResumingWatch> watches = new CopyOnWriteArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean logStopped;
     private volatile boolean othersStopped;
 
-    /** The consumer gets each event from each watch. */
-    WatchLoad(Consumer<Event> onEvent) {
+    /**
+     * @param earlierEvents the log of the earlier tests on this cluster, after which all watches start
+     * @param onEvent gets each event from each watch
+     */
+    WatchLoad(List<Event> earlierEvents, Consumer<Event> onEvent) {
+        this.earlierEvents = earlierEvents;
         this.onEvent = onEvent;
+    }
+
+    /** The first revision of this test. */
+    long startRevision() {
+        return earlierEvents.isEmpty() ? 2 : earlierEvents.getLast().getKv().getModRevision() + 1;
     }
 
     static WatchCreateRequest.Builder everything() {
@@ -33,7 +44,7 @@ final class WatchLoad {
     /** Starts a watch, which fails over to its next server when its connection breaks. */
     void add(List<ClusterMember> at, WatchCreateRequest.Builder wanted) {
         boolean isLog = watches.isEmpty();
-        ResumingWatch watch = new ResumingWatch(at, wanted.setStartRevision(2).build(), onEvent);
+        ResumingWatch watch = new ResumingWatch(at, wanted.setStartRevision(startRevision()).build(), onEvent);
         watches.add(watch);
         threads.add(Thread.ofVirtual().start(() -> watch.run(() -> isLog ? logStopped : othersStopped)));
     }
@@ -42,9 +53,9 @@ final class WatchLoad {
         return watches.get(0);
     }
 
-    /** All events of the log so far. */
+    /** All events since revision 2. */
     List<Event> events() {
-        return log().events();
+        return Stream.concat(earlierEvents.stream(), log().events().stream()).toList();
     }
 
     /** The revision up to which the log is complete. */

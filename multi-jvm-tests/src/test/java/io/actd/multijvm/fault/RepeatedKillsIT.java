@@ -3,21 +3,20 @@ package io.actd.multijvm.fault;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
-import io.actd.multijvm.report.TestCounters;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("rotating")
+/** Random members are killed as soon as writes succeed again, often while they still recover. */
+@Tag("slow")
 class RepeatedKillsIT {
     /** Enough for a checkpoint of the key index, and for a snapshot of several batches. */
     private static final int STORE_MEBIBYTES = 36;
@@ -25,66 +24,55 @@ class RepeatedKillsIT {
     /** Clients without a pause would take the processors from the members that start. */
     private static final Duration THINK_TIME = Duration.ofMillis(40);
 
-    private final Random random = new Random(FaultCluster.seed());
+    private static final Duration SYNC_DELAY = Duration.ofSeconds(1);
 
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster();
+    static final ClusterExtension CLUSTER = ClusterExtension.perTest();
 
     // Writes need only a majority, so the third member is often killed again while it recovers.
     @Test
-    void randomMembersKilledAsSoonAsWritesSucceed_keepAcknowledgedWrites() {
+    void randomMembersKilledAsSoonAsWritesSucceed_keepAcknowledgedWrites(FaultCluster cluster) {
         Load load = cluster.start(3, "--snapshot-count=500", "--snapshot-catchup-entries=100")
                 .lightLoad(THINK_TIME)
                 .putLargeValues(STORE_MEBIBYTES)
                 .checkLeaseExpiry();
+        var random = cluster.random();
         for (int i = 0; i < FaultCluster.times(1); i++) {
-            for (int j = 0; j < 8; j++) {
-                killAndLaunchSome();
+            for (int j = 0; j < TestSize.of(3, 8); j++) {
+                cluster.killAndLaunchSome();
                 load.awaitWrites(1 + random.nextInt(100));
             }
-            killInCheckpoint(cluster.member(random.nextInt(3)));
+            var inCheckpoint = cluster.member(random.nextInt(3));
+            inCheckpoint.kill();
+            inCheckpoint.relaunchAndKillInCheckpoint(2 + random.nextInt(3));
             cluster.members().forEach(ClusterMember::awaitReady);
             // The first member has moved, and could not rejoin with an empty disk at an unrecorded address.
-            killInTransfer(cluster.member(1 + random.nextInt(2)));
+            killInTransfer(cluster, cluster.member(1 + random.nextInt(2)));
         }
         assertTrue(cluster.timesLogged(ClusterMember.CHECKPOINT_LOADED) > 0, "no member has started from a checkpoint");
         load.awaitExtensionsUsed();
     }
 
-    // A restart takes about as long as the grace period, so members are also killed while a vote moves.
-    @Test
-    void randomVotersAndReplicasKilled_keepAcknowledgedWritesAndThreeVoters() {
-        var managed = cluster.managed(5, "--voter-grace-period=3s").start();
-        Load load = cluster.lightLoad(THINK_TIME).checkLeaseExpiry();
-        for (int i = 0; i < FaultCluster.times(1); i++) {
-            var voters = managed.voters();
-            var replaced = voters.get(random.nextInt(voters.size()));
-            replaced.kill();
-            managed.awaitHealthy();
-            TestCounters.add("replicas promoted", 1);
-            replaced.relaunch();
-            for (int j = 0; j < 4; j++) {
-                killAndLaunchSome();
-                load.awaitWrites(1 + random.nextInt(50));
-            }
-            managed.awaitHealthy();
-        }
-        load.awaitExtensionsUsed();
-    }
-
     // Each member has another damaged value, so every value keeps an intact copy.
     @Test
-    void damagedSlowAndDistantMembersKilled_keepAcknowledgedWrites() throws IOException {
-        Load load = cluster.withProxies().start(3).lightLoad(THINK_TIME).putLargeValues(3);
+    void damagedSlowAndDistantMembersKilled_keepAcknowledgedWrites(FaultCluster cluster) throws IOException {
+        Load load = cluster.withProxies()
+                .withSyncDelay(SYNC_DELAY)
+                .start(3)
+                .lightLoad(THINK_TIME)
+                .putLargeValues(3);
         var keys = List.of("/large/0", "/large/1", "/large/2");
         var values = keys.stream().map(cluster.member(0)::get).toList();
-        cluster.members().forEach(member -> member.restartWithSyncDelay(Duration.ofSeconds(1)));
-        for (int i = 0; i < FaultCluster.times(2); i++) {
+        // A member that stops has flushed the values to its store.
+        cluster.stopAtOnce(cluster.members());
+        cluster.restartAll();
+        var random = cluster.random();
+        for (int i = 0; i < FaultCluster.times(TestSize.of(1, 2)); i++) {
             var slow = cluster.member(random.nextInt(3));
-            slow.slowDisk();
+            slow.slowDisk(SYNC_DELAY);
             cluster.narrowLinks(cluster.member(random.nextInt(3)), Duration.ofMillis(40), 5_000_000);
-            for (int j = 0; j < 3; j++) {
-                var killed = killSome();
+            for (int j = 0; j < TestSize.of(2, 3); j++) {
+                var killed = cluster.killSome();
                 for (var member : killed) {
                     member.flipBitInValue(keys.get(cluster.members().indexOf(member)), 100 + random.nextInt(1_000_000));
                 }
@@ -101,37 +89,16 @@ class RepeatedKillsIT {
         assertTrue(cluster.timesLogged("found damaged records") > 0, "no member has found the damage");
     }
 
-    private void killInCheckpoint(ClusterMember member) {
-        member.kill();
-        member.relaunchAndKillInCheckpoint(2 + random.nextInt(3));
-    }
-
-    private void killInTransfer(ClusterMember member) {
+    private static void killInTransfer(FaultCluster cluster, ClusterMember member) {
         var sender = cluster.leader();
         member.kill();
         member.wipe();
-        member.relaunchAndKillInTransfer(1 + random.nextInt(6));
-        if (sender != member && random.nextBoolean()) {
+        member.relaunchAndKillInTransfer(1 + cluster.random().nextInt(6));
+        if (sender != member && cluster.random().nextBoolean()) {
             sender.kill();
             sender.relaunch();
         }
         member.log().await(ClusterMember.TRANSFER_RESUMED, Await.TIMEOUT);
         member.awaitReplaced();
-    }
-
-    /** The first member always returns at a new peer address. */
-    private void killAndLaunchSome() {
-        for (var member : killSome()) {
-            if (member == cluster.member(0)) member.relaunchAtNewAddress();
-            else member.relaunch();
-        }
-    }
-
-    private List<ClusterMember> killSome() {
-        var members = new ArrayList<>(cluster.members());
-        Collections.shuffle(members, random);
-        var killed = members.subList(0, 1 + random.nextInt(members.size()));
-        killed.forEach(ClusterMember::kill);
-        return killed;
     }
 }

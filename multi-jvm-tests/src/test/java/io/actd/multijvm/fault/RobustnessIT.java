@@ -1,5 +1,10 @@
 package io.actd.multijvm.fault;
 
+import io.actd.multijvm.cluster.ClusterExtension;
+import io.actd.multijvm.cluster.FaultInjector;
+import io.actd.testkit.fault.Fault;
+import io.actd.testkit.fault.Fault.Kind;
+import io.actd.testkit.fault.Fault.Target;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,8 +47,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RobustnessIT {
     private static final int REVISIONS_PER_STEP = 50;
 
+    /** The first member is never replaced, so it has the whole log. */
+    private static final List<Fault> FAULTS = List.of(
+            new Fault(Kind.KILL, Target.LEADER),
+            new Fault(Kind.KILL, Target.FOLLOWER),
+            new Fault(Kind.ISOLATE, Target.LEADER),
+            new Fault(Kind.ISOLATE, Target.FOLLOWER),
+            new Fault(Kind.MEMBER_REPLACED, Target.THIRD),
+            new Fault(Kind.MOVE_LEADER, Target.FOLLOWER));
+
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster().withProxies();
+    static final ClusterExtension CLUSTER = ClusterExtension.perTest();
 
     private Process suite;
     private LogLines output;
@@ -63,8 +76,8 @@ class RobustnessIT {
 
     @ParameterizedTest(name = "{0} traffic, seed {1}")
     @MethodSource("runs")
-    void faultsInRandomOrder_historyPassesEtcdsValidation(String traffic, long seed) throws IOException {
-        cluster.start(3);
+    void faultsInRandomOrder_historyPassesEtcdsValidation(String traffic, long seed, FaultCluster cluster) throws IOException {
+        cluster.withProxies().start(3);
         var directory = Files.createDirectories(Path.of("target", "robustness", traffic + "-" + seed));
         var logFile = directory.resolve("output.log");
         suite = new ProcessBuilder(
@@ -80,10 +93,10 @@ class RobustnessIT {
         try {
             try (var input = new PrintWriter(suite.outputWriter(), true)) {
                 awaitOutput("waiting for the faults");
-                injectFaults(new Random(seed));
+                injectFaults(cluster, new Random(seed));
                 input.println();
                 awaitOutput("waiting for the log");
-                writeLog(input);
+                writeLog(cluster.member(0), input);
             }
             Await.until("the validation has ended", () -> !suite.isAlive());
             assertEquals(0, suite.exitValue(), () -> "see " + logFile + "\n" + output.tail(10));
@@ -92,25 +105,16 @@ class RobustnessIT {
         }
     }
 
-    private void injectFaults(Random random) {
-        var faults = new ArrayList<Runnable>(List.of(
-                () -> interrupt(cluster.leader(), ClusterMember::kill, ClusterMember::restart),
-                () -> interrupt(cluster.follower(), ClusterMember::kill, ClusterMember::restart),
-                () -> interrupt(cluster.leader(), cluster::partition, member -> cluster.heal()),
-                () -> interrupt(cluster.follower(), cluster::partition, member -> cluster.heal()),
-                () -> interrupt(cluster.member(2), cluster::killAndRemove, cluster::addAgain),
-                () -> cluster.moveLeader(cluster.follower())));
+    private void injectFaults(FaultCluster cluster, Random random) {
+        var injector = new FaultInjector(cluster, random);
+        var faults = new ArrayList<>(FAULTS);
         Collections.shuffle(faults, random);
         for (var fault : faults) {
-            fault.run();
+            injector.inject(fault);
+            awaitWrites(cluster.members().stream().filter(injector::isHealthy).toList());
+            injector.heal();
             awaitWrites(cluster.members());
         }
-    }
-
-    private void interrupt(ClusterMember member, Consumer<ClusterMember> fault, Consumer<ClusterMember> recovery) {
-        fault.accept(member);
-        awaitWrites(cluster.members().stream().filter(other -> other != member).toList());
-        recovery.accept(member);
     }
 
     private void awaitWrites(List<ClusterMember> members) {
@@ -128,8 +132,8 @@ class RobustnessIT {
     }
 
     /** Reads the commands from a member that was not replaced. The first entry of a log is never a client's. */
-    private void writeLog(PrintWriter input) {
-        try (var client = cluster.member(0).connect()) {
+    private void writeLog(ClusterMember member, PrintWriter input) {
+        try (var client = member.connect()) {
             Await.retry("it has applied all entries", () -> client.get("any"));
             for (long index = 1; ; ) {
                 var page = client.call(

@@ -1,22 +1,19 @@
 package io.actd.multijvm.fault;
 
+import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.multijvm.cluster.Load;
+import io.actd.testkit.fault.Scenarios;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The one fault test that is short enough for the fast tier. */
+/** The one fault test that is short enough for the tests without a tag. */
 class SingleMemberKilledIT {
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster();
+    static final ClusterExtension CLUSTER = ClusterExtension.perTest();
 
     @Test
-    void killedOnce_losesNoWrite() {
-        Load load = cluster.start(1).load().awaitWrites(700);
-
-        cluster.killAll();
-        cluster.restartAll();
-
-        load.awaitWrites(300);
+    void killedOnce_losesNoWrite(FaultCluster cluster) {
+        cluster.start(1).load().awaitWrites(700);
+        cluster.play(Scenarios.SINGLE_MEMBER_KILLED);
     }
 }

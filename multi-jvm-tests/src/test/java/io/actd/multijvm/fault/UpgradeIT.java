@@ -1,5 +1,6 @@
 package io.actd.multijvm.fault;
 
+import io.actd.multijvm.cluster.ClusterExtension;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -28,12 +29,12 @@ class UpgradeIT {
     private static final int WRITES = 50;
 
     @RegisterExtension
-    final FaultCluster cluster = new FaultCluster().withPreviousBuild();
+    static final ClusterExtension CLUSTER = ClusterExtension.perTest();
 
     @Test
-    void rollingUpgradeUnderLoad_membersOfBothReleasesLeadAndFollow() {
+    void rollingUpgradeUnderLoad_membersOfBothReleasesLeadAndFollow(FaultCluster cluster) {
         // With so short a log, an empty member receives a snapshot.
-        Load load = cluster.start(3, "--snapshot-catchup-entries=5").lightLoad(Duration.ofMillis(100));
+        Load load = cluster.withPreviousBuild().start(3, "--snapshot-catchup-entries=5").lightLoad(Duration.ofMillis(100));
         ClusterMember first = cluster.member(0);
         ClusterMember second = cluster.member(1);
         ClusterMember third = cluster.member(2);
@@ -77,8 +78,8 @@ class UpgradeIT {
     }
 
     @Test
-    void managedRollingUpgradeUnderLoad_keepsThreeVoters() {
-        var managed = cluster.managed(4, "--voter-grace-period=30m").start();
+    void managedRollingUpgradeUnderLoad_keepsThreeVoters(FaultCluster cluster) {
+        var managed = cluster.withPreviousBuild().managed(4, "--voter-grace-period=30m").start();
         Load load = cluster.lightLoad(Duration.ofMillis(100));
 
         for (ClusterMember member : cluster.members().reversed()) {

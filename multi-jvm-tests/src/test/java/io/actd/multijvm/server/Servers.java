@@ -102,7 +102,7 @@ public final class Servers
     /** Copies the logs of the last servers to the folder for kept logs, and prints its path. */
     public void keepLogs(ExtensionContext context) {
         String test = context.getRequiredTestClass().getSimpleName() + "."
-                + context.getRequiredTestMethod().getName();
+                + context.getDisplayName().replaceAll("\\(.*", "").replaceAll("\\W+", "-");
         try {
             Path kept = Files.createDirectories(KEPT);
             int first = Math.max(0, servers.size() - KEPT_LOGS);

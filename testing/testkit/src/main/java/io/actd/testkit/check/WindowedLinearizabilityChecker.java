@@ -83,21 +83,25 @@ public final class WindowedLinearizabilityChecker {
     }
 
     /**
-     * Checks a sample of windows, evenly spread over the history.
+     * Checks a sample of windows, evenly spread over a part of the history.
      *
+     * @param fromRevision the windows that end before it are not searched
      * @param windows the maximum number of windows to check
      */
-    public static Result sample(History history, int minOperations, int windows) {
+    public static Result sample(History history, long fromRevision, int minOperations, int windows) {
         WindowedLinearizabilityChecker search = new WindowedLinearizabilityChecker(history, minOperations);
-        search.runSample(windows);
+        search.runSample(fromRevision, windows);
         return new Result(search.windows, search.operations, search.failures);
     }
 
-    private void runSample(int maxWindows) {
+    private void runSample(long fromRevision, int maxWindows) {
         List<List<Operation>> all = splitByRevision();
         checkWindowOrder(all);
-        int every = Math.max(1, (all.size() + maxWindows - 1) / maxWindows);
-        for (int i = 0; i < all.size(); i += every) {
+        int first = (int) all.stream()
+                .takeWhile(window -> revision(window.getLast()) < fromRevision)
+                .count();
+        int every = Math.max(1, (all.size() - first + maxWindows - 1) / maxWindows);
+        for (int i = first; i < all.size(); i += every) {
             search(all.get(i), i == 0 ? 1 : revision(all.get(i - 1).getLast()));
         }
     }

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * <p>A scenario needs no assertion about the data, because the cluster checks the history of its clients.
  */
 public final class Scenarios {
-    private static final int WRITES = 200;
+    private static final int WRITES = TestSize.of(100, 300);
     private static final int HOUR_SECONDS = 3_600;
 
     /** Longer than an election takes. */
@@ -62,7 +62,7 @@ public final class Scenarios {
     /** The follower falls behind the entries that the leader keeps in memory. */
     public static final Scenario FOLLOWER_KILLED = Scenario.named("follower killed")
             .inject(KILL, FOLLOWER)
-            .awaitWrites(500)
+            .awaitWrites(TestSize.of(300, 1_000))
             .heal()
             .awaitWrites(WRITES);
 

@@ -61,10 +61,10 @@ class WindowedLinearizabilityCheckerTest {
                 List.of());
         assertEquals(
                 new WindowedLinearizabilityChecker.Result(2, 4, List.of()),
-                WindowedLinearizabilityChecker.sample(history, 1, 9));
+                WindowedLinearizabilityChecker.sample(history, 1, 1, 9));
         assertEquals(
                 new WindowedLinearizabilityChecker.Result(1, 2, List.of()),
-                WindowedLinearizabilityChecker.sample(history, 1, 1));
+                WindowedLinearizabilityChecker.sample(history, 1, 1, 1));
         var stale = List.of(
                 always,
                 success(put("k", "a"), 1, 10, putAt(2)),
@@ -73,7 +73,7 @@ class WindowedLinearizabilityCheckerTest {
         var staleHistory = new History(stale, List.of(FIRST, SECOND), List.of());
         assertEquals(
                 1,
-                WindowedLinearizabilityChecker.sample(staleHistory, 1, 9)
+                WindowedLinearizabilityChecker.sample(staleHistory, 1, 1, 9)
                         .failures()
                         .size());
     }
@@ -89,7 +89,7 @@ class WindowedLinearizabilityCheckerTest {
                 List.of());
         assertEquals(
                 1,
-                WindowedLinearizabilityChecker.sample(history, 1, 9).failures().size());
+                WindowedLinearizabilityChecker.sample(history, 1, 1, 9).failures().size());
     }
 
     /** The log has a write whose client got no response. */

@@ -1,5 +1,6 @@
 package io.actd.multijvm.fault;
 
+import io.actd.testkit.TestSize;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.multijvm.client.Await;
@@ -10,26 +11,20 @@ import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.protocol.api.WatchCreateRequest;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("rotating")
-class WatchersIT {
-    private static final int STREAMS = 1_000;
+/** Opens thousands of watches, and stops reading a tenth of them while their keys are written. */
+final class StalledWatchers {
+    private static final int STREAMS = TestSize.of(200, 1_000);
     private static final int WATCHES_PER_STREAM = 10;
     private static final int KEYS = 100;
     private static final int VERSIONS = 10;
     private static final String VALUE = "v".repeat(2_000);
 
-    @RegisterExtension
-    final FaultCluster cluster = new FaultCluster();
+    private StalledWatchers() {}
 
-    // track record W12
-    @Test
-    void thousandOfTenThousandWatchersStall_allSeeEveryEventOnce() {
-        var connections =
-                cluster.start(3).members().stream().map(ClusterMember::connect).toList();
+    /** Asserts that each watch sees every event once. */
+    static void run(FaultCluster cluster) {
+        var connections = cluster.members().stream().map(ClusterMember::connect).toList();
         try (var stalledConnection = cluster.follower().connect()) {
             var reading = IntStream.range(STREAMS / 10, STREAMS)
                     .mapToObj(i -> watch(connections.get(i % 3), i))
@@ -43,10 +38,10 @@ class WatchersIT {
                 var key = "key" + i % KEYS;
                 Await.retry("a put", () -> connections.getFirst().put(key, VALUE));
             }
-            reading.forEach(WatchersIT::assertSeesEveryVersion);
+            reading.forEach(StalledWatchers::assertSeesEveryVersion);
 
             stalled.forEach(watch -> watch.stream().resume());
-            stalled.forEach(WatchersIT::assertSeesEveryVersion);
+            stalled.forEach(StalledWatchers::assertSeesEveryVersion);
         } finally {
             connections.forEach(EtcdClient::close);
         }

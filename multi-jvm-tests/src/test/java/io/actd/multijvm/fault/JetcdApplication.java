@@ -21,29 +21,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * An application uses one jetcd client for all members, while one member after another is killed, restarted or
  * replaced.
  */
-@Tag("rotating")
-class JetcdApplicationIT {
-    private static final ByteSequence KEY = ByteSequence.from("key", UTF_8);
+final class JetcdApplication {
+    private static final ByteSequence KEY = ByteSequence.from("jetcd", UTF_8);
     private static final int TTL_SECONDS = 45;
 
-    @RegisterExtension
-    final FaultCluster cluster = new FaultCluster();
-
+    private final FaultCluster cluster;
     private final List<Long> watchedVersions = new CopyOnWriteArrayList<>();
     private final AtomicInteger renewals = new AtomicInteger();
     private volatile boolean closing;
 
-    @Test
-    void membersKilledRestartedAndReplaced_watchAndLeaseSurvive() throws Exception {
-        var urls = cluster.start(3).members().stream()
+    /** The revision before the first put. Only one key is written, so each of its versions adds one. */
+    private final long baseRevision;
+
+    JetcdApplication(FaultCluster cluster) {
+        this.cluster = cluster;
+        this.baseRevision = cluster.member(0).put("before jetcd", "").getHeader().getRevision();
+    }
+
+    /** Asserts that the watch and the lease survive. */
+    void run() throws Exception {
+        var urls = cluster.members().stream()
                 .map(member -> member.config().clientUrl())
                 .toArray(String[]::new);
         var builder = Client.builder().endpoints(urls);
@@ -91,9 +93,8 @@ class JetcdApplicationIT {
      * jetcd resumes a watch by itself, unless the connection breaks while it sends. The application then watches again.
      */
     private void watch(Client jetcd) {
-        // Only this key is written, so its version n has the revision n + 1.
         var option =
-                WatchOption.builder().withRevision(watchedVersions.size() + 2L).build();
+                WatchOption.builder().withRevision(baseRevision + watchedVersions.size() + 1).build();
         Consumer<WatchResponse> onEvents = response -> response.getEvents()
                 .forEach(event -> watchedVersions.add(event.getKeyValue().getVersion()));
         jetcd.getWatchClient().watch(KEY, option, Watch.listener(onEvents, error -> {}, () -> {
@@ -111,7 +112,7 @@ class JetcdApplicationIT {
                         .join())
                 .getHeader()
                 .getRevision();
-        Await.count("events", revision - 1, watchedVersions::size);
+        Await.count("events", revision - baseRevision, watchedVersions::size);
         var seen = List.copyOf(watchedVersions);
         assertEquals(LongStream.rangeClosed(1, seen.size()).boxed().toList(), seen);
     }

@@ -1,0 +1,20 @@
+package io.actd.multijvm.fault;
+
+import io.actd.multijvm.cluster.ClusterExtension;
+import io.actd.testkit.fault.Scenario;
+import io.actd.testkit.fault.Scenarios;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The links between the members fail. The members run on the oldest supported JDK. */
+@Tag("slow")
+class NetworkFaultsIT extends ScenarioTestBase {
+    @RegisterExtension
+    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> cluster.withProxies().onJdk21().start(3));
+
+    @Override
+    List<Scenario> scenarios() {
+        return Scenarios.NETWORK_FAULTS;
+    }
+}

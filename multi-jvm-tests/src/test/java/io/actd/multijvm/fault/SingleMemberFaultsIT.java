@@ -1,0 +1,111 @@
+package io.actd.multijvm.fault;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.cluster.ClusterExtension;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.DiskSpaceClient;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.cluster.Flood;
+import io.actd.multijvm.cluster.Load;
+import io.actd.multijvm.cluster.SmallDiskContent;
+import io.actd.multijvm.report.TestCounters;
+import io.actd.testkit.TestSize;
+import io.actd.testkit.fault.Scenarios;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** No other member can repair what the only member loses. */
+@Tag("slow")
+class SingleMemberFaultsIT {
+    private static final String FILLING = "v".repeat(128 << 10);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER = ClusterExtension.perTest();
+
+    // spec P-8, R-9, W-30, track record D2
+    @Test
+    void killedUnderLoadAndWhileStarting_losesNothingAndRepeatsNothing(FaultCluster cluster) {
+        Load load = cluster.start(1).load();
+        ClusterMember member = cluster.member(0);
+        long startupNanos = Duration.ofSeconds(2).toNanos();
+        for (int i = 0; i < FaultCluster.times(TestSize.of(2, 6)); i++) {
+            load.awaitWrites(20 + cluster.random().nextInt(150));
+            member.kill();
+            member.relaunch();
+            Await.elapse(Duration.ofNanos(cluster.random().nextLong(startupNanos)));
+            member.kill();
+            TestCounters.add("killed while starting", 1);
+            long begin = System.nanoTime();
+            member.restart();
+            startupNanos = System.nanoTime() - begin;
+        }
+    }
+
+    @Test
+    void repeatedPowerLoss_keepsAcknowledgedWrites(FaultCluster cluster) {
+        cluster.onPowerLossDisks().start(1).play(Scenarios.SINGLE_MEMBER_LOSES_POWER);
+    }
+
+    // Large values take other paths to the disk: sparse WAL segments, and batches that become SST files at once.
+    @Test
+    void powerLossDuringLargePuts_keepsAcknowledgedWrites(FaultCluster cluster) {
+        ClusterMember member = cluster.onPowerLossDisks().start(1).leader();
+        Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
+        for (int round = 1; round <= TestSize.of(1, 3); round++) {
+            int wanted = acknowledged.size() + 1200;
+            var keys = new AtomicInteger(round * 1_000_000);
+            try (var writers = new Flood(List.of(member.connect()), 100, (client, thread) -> {
+                var key = "key" + keys.getAndIncrement();
+                client.put(key, key + FILLING);
+                acknowledged.add(key);
+            })) {
+                Await.count("puts", wanted, acknowledged::size);
+                member.losePower();
+            }
+            member.restart();
+        }
+        try (EtcdClient client = member.connect()) {
+            for (String key : acknowledged) {
+                var values = client.get(key).getKvsList().stream()
+                        .map(keyValue -> keyValue.getValue().toStringUtf8());
+                assertEquals(1, values.filter((key + FILLING)::equals).count(), key);
+            }
+        }
+    }
+
+    // spec MT-3, MT-4, MT-7: requests that need no space still succeed, also after a restart
+    @Test
+    void nearlyFullDisk_acceptsRequestsThatNeedNoSpace(FaultCluster cluster) {
+        ClusterMember member = cluster.onDisksOf(SmallDisksIT.DISK_MEBIBYTES, SmallDiskContent.LOG_AND_STORE)
+                .start(1)
+                .leader();
+        try (DiskSpaceClient client = new DiskSpaceClient(member)) {
+            client.writeData();
+        }
+        member.fillDisk(SmallDisksIT.NEARLY_FULL);
+        cluster.awaitNoSpaceAlarm(member);
+        member.kill();
+        member.restart();
+        cluster.awaitNoSpaceAlarm(member);
+        try (DiskSpaceClient client = new DiskSpaceClient(member)) {
+            client.assertWritesRejected();
+            client.assertDataPresent();
+            client.freeSpace();
+            cluster.disarm(member);
+            cluster.awaitNoSpaceAlarm(member); // the disk is still nearly full, so the alarm comes back
+            member.freeDisk();
+            cluster.disarm(member);
+            client.writeData();
+            client.assertDataPresent();
+        }
+    }
+}
