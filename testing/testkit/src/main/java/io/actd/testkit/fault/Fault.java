@@ -24,11 +24,17 @@ public record Fault(Kind kind, Target target, int argument) {
         ALL
     }
 
-    /** The kinds of faults. "This number" is the fault's argument. */
+    /**
+     * The kinds of faults. "This number" is the fault's argument. A fault ends when its cluster is healed, or after the
+     * duration that the simulation has planned for it. "Counts" says when the simulation counts it as effective.
+     */
     public enum Kind {
-        /** The process is killed with {@code kill -9}, and restarted soon after. */
+        /**
+         * The process is killed with {@code kill -9}. It stays down until the cluster is healed; only a planned fault
+         * restarts it soon after.
+         */
         KILL,
-        /** The host loses power and unsynced data. Counts only if data was lost. */
+        /** As {@link #KILL}, but the host loses power and unsynced data. Counts only if data was lost. */
         POWER_LOSS,
         /** All hosts lose power at once. Counts only if one of them lost data. */
         POWER_LOSS_OF_ALL,
@@ -46,7 +52,10 @@ public record Fault(Kind kind, Target target, int argument) {
         PAUSE,
         /** Syncs take up to this number of milliseconds longer. */
         SLOW_DISK,
-        /** The wall clock jumps by this number of seconds. */
+        /**
+         * The wall clock is set to this number of seconds after the true time. A planned fault instead moves it by this
+         * number, and never sets it back.
+         */
         CLOCK_JUMP,
         /** The process restarts with a clock that is fast or slow by this number of thousandths. */
         CLOCK_DRIFT,
@@ -73,24 +82,27 @@ public record Fault(Kind kind, Target target, int argument) {
          */
         RING,
         /**
-         * On some links, this number of a thousand messages are lost; others are duplicated or
-         * reordered.
+         * On the host's links, this number of a thousand messages are lost; others are duplicated or reordered. In a
+         * planned fault, the argument also selects the links.
          */
         LOSSY,
-        /** Messages on some links take up to this number of milliseconds longer. */
+        /** Messages on the links of {@link #LOSSY} take up to this number of milliseconds longer. */
         SLOW_NET,
         /**
          * Like {@link #SLOW_NET}, but only for the responses to appends, so that followers commit long before the
          * leader.
          */
         SLOW_ACKS,
-        /** The leader transfers leadership to the host. Counts when the transfer succeeds. */
+        /** The leader transfers leadership, so that the host becomes the leader. Counts when that succeeds. */
         MOVE_LEADER,
         /** The host's member is removed. Counts when that is done. */
         MEMBER_LEAVES,
         /** A spare host joins with an empty disk, first as a learner if the argument is even. */
         MEMBER_JOINS,
-        /** The host's member is removed, and a new member joins on it, first as a learner if the argument is even. */
+        /**
+         * The host's member is removed, and a new member joins on it, first as a learner if the argument is even. The
+         * host stays down until the cluster is healed; only in a planned fault does the new member join at once.
+         */
         MEMBER_REPLACED,
         /** This number of a thousand disk operations fail. Counts when the member has exited because of it. */
         DISK_ERRORS,
@@ -111,14 +123,12 @@ public record Fault(Kind kind, Target target, int argument) {
         DISK_ROLLBACK,
         /** A second process runs with a copy of the host's disk, at another address. */
         DISK_CLONED,
-        /** The process is killed, and restarted only after the duration. */
+        /** The process is killed, and restarted only when the fault ends, even if the fault is planned. */
         OFF,
         /** All client calls to the host are lost; peer messages arrive. */
         DROP_CLIENT_CALLS,
 
-        /**
-         * The process advertises a peer URL that leads nowhere, and is restarted with the right one after the duration.
-         */
+        /** The process advertises a peer URL that leads nowhere, and restarts with the right one at the end. */
         ADDRESS_WRONG,
         /** The process restarts at a new peer address, and that of the next host restarts at its former one. */
         ADDRESS_REUSED,
@@ -127,34 +137,34 @@ public record Fault(Kind kind, Target target, int argument) {
         /** All processes restart at new peer addresses. */
         ADDRESSES_CHANGED,
         /**
-         * The host's store gets the kind of damage with this index, or soon after if the cluster could not heal it now.
-         * A running member scrubs its store after the duration.
+         * The host's store is damaged. In the simulation, this number is the index of the kind of damage, the fault
+         * waits until the cluster could repair it, and a running member scrubs its store when the fault ends.
          */
         STORE_DAMAGED,
-        /** The process runs only in the first 3 % of each period of this number of milliseconds. */
+        /**
+         * The process runs only in a small part of each period of this number of milliseconds: 3 % in the simulation,
+         * and 10 % in the benchmark.
+         */
         SLOW_CPU,
         /** As {@link #SLOW_DISK}, but only for the WAL. */
         SLOW_WAL,
         /** The store applies no entry if this number is even, and completes no flush if it is odd. The WAL works. */
         STORE_HANGS,
-        /** Some links carry only this number of kilobytes per second. */
+        /** The links of {@link #LOSSY} carry only this number of kilobytes per second. */
         LOW_BANDWIDTH,
         /** This number of hosts after the host are told that its process is down, although it runs. */
         FALSE_ALARM,
-        // Only with managed membership:
+        // The simulation plans these only for managed membership:
 
         /** The host loses power, and is not restarted. */
         PROCESS_DIES,
         /** The first host from this one on that is new, has died or was drained starts with the disk that it has. */
         PROCESS_STARTS,
-        /**
-         * The process and this number of other voters get {@code SIGTERM} together, and are restarted after the
-         * duration.
-         */
+        /** The process and this number of other voters get {@code SIGTERM}, and are restarted when the fault ends. */
         GRACEFUL_STOP,
         /** As {@link #OFF}, for all hosts of the host's zone. */
         ZONE_OFF,
-        /** The operator drains the host's member. With argument 1, the drain is cancelled after the duration. */
+        /** The operator drains the host's member. With argument 1, the drain is cancelled when the fault ends. */
         DRAIN,
         /** The operator pauses managed membership. */
         POLICY_PAUSED,
@@ -162,7 +172,7 @@ public record Fault(Kind kind, Target target, int argument) {
         VOTERS_SET,
         /** The failure detector tells the lie with this index. */
         DETECTOR_LIES,
-        /** Each membership change within the duration gets the fault with this index. */
+        /** Each membership change gets the simulation's {@code ChangeFault} with this index. */
         FAULT_IN_CHANGE,
         /**
          * Empty processes with the flags of all hosts start in a separate network. After half of the duration they
@@ -172,6 +182,12 @@ public record Fault(Kind kind, Target target, int argument) {
         // Only in scenarios:
 
         /** The host's network cable is pulled, so that the packets of peers and clients are lost without an error. */
-        UNPLUGGED
+        UNPLUGGED,
+        // Only in the benchmark of failures:
+
+        /** As {@link #ISOLATE}, but only for this number of milliseconds at a time, with one second between. */
+        FLAPPING,
+        /** No write to the host's disk completes until the fault ends. */
+        DISK_HANGS
     }
 }
