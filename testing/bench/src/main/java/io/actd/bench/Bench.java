@@ -330,7 +330,7 @@ public final class Bench implements Callable<Integer> {
 
     /** Returns whether all selected faults were measured. */
     private boolean measureFailures(List<String> names, Path workDir) throws Exception {
-        var faults = Fault.select(only);
+        var faults = FailureRow.select(only);
         if (faults.isEmpty()) {
             System.err.println("--only matches no fault");
             return false;

@@ -4,6 +4,7 @@ import com.google.common.base.Preconditions;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.HashMultiset;
 import com.google.common.io.Closer;
+import io.actd.testkit.fault.Fault;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -17,17 +18,17 @@ import java.util.UUID;
 import java.util.concurrent.Executors;
 
 /**
- * Plays each {@link Fault} on a server. {@code RESULTS.md} describes the method.
+ * Plays each {@link FailureRow} on a server. {@code RESULTS.md} describes the method.
  *
  * <p>The faults share a cluster as long as it recovers, because new members of actd need a warm-up.
  */
-record FailureBenchmark(List<Fault> faults, Duration warmUp, Path workDir, FailureReport report, PrintStream out) {
+record FailureBenchmark(List<FailureRow> rows, Duration warmUp, Path workDir, FailureReport report, PrintStream out) {
     private static final int MAX_ATTEMPTS = 2;
 
     /** Runs one round. Returns false if a fault could not be measured. */
     boolean run(String server, String launcher, List<String> flags) throws IOException, InterruptedException {
-        var remaining = new ArrayDeque<>(faults);
-        var attempts = HashMultiset.<Fault>create();
+        var remaining = new ArrayDeque<>(rows);
+        var attempts = HashMultiset.<FailureRow>create();
         boolean complete = true;
         while (!remaining.isEmpty()) {
             try (var cluster = new FaultCluster(server, workDir)) {
@@ -35,11 +36,11 @@ record FailureBenchmark(List<Fault> faults, Duration warmUp, Path workDir, Failu
                 try {
                     playWhileIntact(cluster, remaining);
                 } catch (Exception e) {
-                    var fault = remaining.getFirst();
-                    out.printf("%nNOT MEASURED: %s on %s%n", fault.name(), server);
+                    var row = remaining.getFirst();
+                    out.printf("%nNOT MEASURED: %s on %s%n", row.name(), server);
                     e.printStackTrace(out);
-                    attempts.add(fault);
-                    if (attempts.count(fault) == MAX_ATTEMPTS) {
+                    attempts.add(row);
+                    if (attempts.count(row) == MAX_ATTEMPTS) {
                         remaining.removeFirst();
                         complete = false;
                     }
@@ -50,7 +51,7 @@ record FailureBenchmark(List<Fault> faults, Duration warmUp, Path workDir, Failu
     }
 
     /** Removes each fault from the queue when it has been measured. */
-    private void playWhileIntact(FaultCluster cluster, Queue<Fault> remaining) throws Exception {
+    private void playWhileIntact(FaultCluster cluster, Queue<FailureRow> remaining) throws Exception {
         var warmProcesses = new HashSet<Long>();
         while (!remaining.isEmpty()) {
             int cold = 0;
@@ -65,9 +66,9 @@ record FailureBenchmark(List<Fault> faults, Duration warmUp, Path workDir, Failu
             try (var run = new FaultRun(cluster, remaining.element(), out)) {
                 outcome = run.play();
             }
-            var fault = remaining.remove();
-            report.add(fault, cluster.server.name, outcome);
-            if (fault.kind() == Fault.Kind.DAMAGED_STORE) return; // some damage may not have been found yet
+            var row = remaining.remove();
+            report.add(row, cluster.server.name, outcome);
+            if (row.fault().kind() == Fault.Kind.STORE_DAMAGED) return; // some damage may not have been found yet
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.primitives.Doubles;
+import io.actd.testkit.fault.Fault;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -62,9 +63,9 @@ final class FailureReport {
 
     private final String other;
     private final PrintStream out;
-    private final Set<Fault> faults = new LinkedHashSet<>();
-    private final ListMultimap<Fault, Outcome> ours = ArrayListMultimap.create();
-    private final ListMultimap<Fault, Outcome> theirs = ArrayListMultimap.create();
+    private final Set<FailureRow> failures = new LinkedHashSet<>();
+    private final ListMultimap<FailureRow, Outcome> ours = ArrayListMultimap.create();
+    private final ListMultimap<FailureRow, Outcome> theirs = ArrayListMultimap.create();
 
     FailureReport(String other, PrintStream out) {
         this.other = other;
@@ -72,9 +73,9 @@ final class FailureReport {
     }
 
     /** Adds one round, and prints its errors. */
-    void add(Fault fault, String server, Outcome outcome) {
-        faults.add(fault);
-        (server.equals(other) ? theirs : ours).put(fault, outcome);
+    void add(FailureRow failure, String server, Outcome outcome) {
+        failures.add(failure);
+        (server.equals(other) ? theirs : ours).put(failure, outcome);
         out.printf("  elections: %d, dead leases that live on: %d%n", outcome.elections(), outcome.deadLeases());
         for (var kind : ClientUnderTest.Kind.values()) {
             out.printf("  %s: longest pause %s s%n", kind.title, format(Measure.PAUSES.of(outcome, kind)));
@@ -97,10 +98,10 @@ final class FailureReport {
     void write(Path root, boolean publishes) throws IOException {
         var results = new ResultsFile(root, publishes);
         var tables = new LinkedHashMap<String, Table>();
-        for (var fault : faults) {
-            for (var row : rows(fault).entrySet()) {
+        for (var failure : failures) {
+            for (var row : rows(failure).entrySet()) {
                 tables.merge(row.getKey(), row.getValue(), Table::merge);
-                if (ours.containsKey(fault) && theirs.containsKey(fault)) results.add(row.getKey(), row.getValue());
+                if (ours.containsKey(failure) && theirs.containsKey(failure)) results.add(row.getKey(), row.getValue());
             }
         }
         tables.forEach((section, table) -> out.printf("%n%s, actd / %s%n%n%s", section, other, table.markdown()));
@@ -112,21 +113,21 @@ final class FailureReport {
     }
 
     /** The fault's row in each section. */
-    private Map<String, Table> rows(Fault fault) {
+    private Map<String, Table> rows(FailureRow failure) {
         var rows = new LinkedHashMap<String, Table>();
         for (var measure : Measure.values()) {
             var header = new ArrayList<>(List.of("fault"));
-            var row = new ArrayList<>(List.of(fault.name()));
+            var row = new ArrayList<>(List.of(failure.name()));
             for (var kind : ClientUnderTest.Kind.values()) {
                 if (measure == Measure.WATCHES && kind == ClientUnderTest.Kind.PATRONI) continue;
                 header.add(kind.title);
-                row.add(cell(fault, measure, outcome -> measure.of(outcome, kind)));
+                row.add(cell(failure, measure, outcome -> measure.of(outcome, kind)));
             }
             if (measure == Measure.LOCKS) {
                 header.add("dead leases");
-                row.add(cell(fault, measure, Outcome::deadLeases));
+                row.add(cell(failure, measure, Outcome::deadLeases));
             } else if (measure == Measure.CALLS) {
-                int rounds = Math.max(ours.get(fault).size(), theirs.get(fault).size());
+                int rounds = Math.max(ours.get(failure).size(), theirs.get(failure).size());
                 header.add("measured");
                 row.add(Comparison.dated(rounds == 1 ? "1 round" : rounds + " rounds"));
             }
@@ -135,9 +136,9 @@ final class FailureReport {
         return rows;
     }
 
-    private String cell(Fault fault, Measure measure, ToDoubleFunction<Outcome> figure) {
-        double our = median(ours.get(fault), figure);
-        double their = median(theirs.get(fault), figure);
+    private String cell(FailureRow failure, Measure measure, ToDoubleFunction<Outcome> figure) {
+        double our = median(ours.get(failure), figure);
+        double their = median(theirs.get(failure), figure);
         return format(our)
                 + SEPARATOR
                 + format(their)
@@ -153,11 +154,11 @@ final class FailureReport {
         var calls = Objects.requireNonNull(tables.get(Measure.CALLS.section()));
         double our = 0;
         double their = 0;
-        for (var fault : Fault.select(Pattern.compile(""))) {
+        for (var failure : FailureRow.select(Pattern.compile(""))) {
             for (var kind : ClientUnderTest.Kind.values()) {
-                if (fault.kind() == Fault.Kind.SILENT || !kind.knowsAllMembers()) continue;
+                if (failure.fault().kind() == Fault.Kind.PAUSE || !kind.knowsAllMembers()) continue;
                 var figures = Splitter.on(' ')
-                        .splitToStream(calls.cell(fault.name(), kind.title))
+                        .splitToStream(calls.cell(failure.name(), kind.title))
                         .map(Doubles::tryParse)
                         .filter(Objects::nonNull)
                         .toList();

@@ -10,6 +10,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
+import io.actd.testkit.fault.Fault;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -129,6 +130,15 @@ final class FaultCluster implements Closeable {
     /** Waits until there is a leader. All members must be healthy. */
     int leader() {
         return server.ports(ServerUnderTest.Members.ALL).indexOf(server.leaderPort());
+    }
+
+    /** Returns the member that a fault with this target hits now. All members must be healthy. */
+    int select(Fault.Target target) {
+        return switch (target) {
+            case LEADER -> leader();
+            case FOLLOWER -> next(leader());
+            default -> throw new IllegalArgumentException("the benchmark has no faults for " + target);
+        };
     }
 
     StatusResponse status(int member) {

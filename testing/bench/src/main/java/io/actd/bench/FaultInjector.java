@@ -5,6 +5,7 @@ import io.actd.protocol.api.DefragmentRequest;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.testkit.ExternalMember;
+import io.actd.testkit.fault.Fault;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,25 +21,27 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Injects a fault into one member, in the same way for actd and etcd. */
-record FaultInjector(FaultCluster cluster, int member, Fault.Kind kind) {
-    private static final String THROTTLE = "while kill -STOP $0; do sleep 0.27; kill -CONT $0; sleep 0.03; done";
+/**
+ * Injects a fault into one member, in the same way for actd and etcd. It is no {@link io.actd.testkit.fault.Cluster},
+ * which waits for the effect and for the recovery: the benchmark measures both, and a member may not recover.
+ */
+record FaultInjector(FaultCluster cluster, int member, Fault fault) {
+    private static final String THROTTLE = "while kill -STOP $0; do sleep $1; kill -CONT $0; sleep $2; done";
     private static final Pattern DAMAGE_IN_LOG = Pattern.compile("(?i)corrupt|damage");
     private static final int BLOCK_BYTES = 4096;
-    private static final Duration FLAP_PERIOD = Duration.ofMillis(2500);
-    private static final Duration FLAP_OUTAGE = Duration.ofMillis(1500);
+    private static final int MILLIS_BETWEEN_OUTAGES = 1000;
 
     /** A fault that lasts until it is closed. Just before that, {@code isEffective} says whether it has worked. */
-    record Injected(Callable<Boolean> isEffective, Closeable end) implements Closeable {
+    record Injected(Callable<Boolean> isEffective, Closeable heal) implements Closeable {
         @Override
         public void close() throws IOException {
-            end.close();
+            heal.close();
         }
     }
 
     /** Defragments the store where unused space in its files would absorb the fault. */
     void prepare() {
-        if (kind != Fault.Kind.FULL_DISK && kind != Fault.Kind.DAMAGED_STORE) return;
+        if (fault.kind() != Fault.Kind.DISK_FULL && fault.kind() != Fault.Kind.STORE_DAMAGED) return;
         cluster.compact();
         ServerUnderTest.call(
                 cluster.port(member), MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
@@ -46,21 +49,22 @@ record FaultInjector(FaultCluster cluster, int member, Fault.Kind kind) {
 
     Injected inject() throws IOException {
         var process = cluster.server.process(member);
-        return switch (kind) {
-            case SILENT -> {
+        return switch (fault.kind()) {
+            case PAUSE -> {
                 process.pause();
                 yield new Injected(process::isPaused, process::resume);
             }
-            case CUT_OFF -> cutOff();
-            case SEND_ONLY -> dropData(FaultCluster.Direction.INBOUND);
-            case RECEIVE_ONLY -> dropData(FaultCluster.Direction.OUTBOUND);
+            case ISOLATE -> cutOff();
+            case ISOLATE_INBOUND -> dropData(FaultCluster.Direction.INBOUND);
+            case ISOLATE_OUTBOUND -> dropData(FaultCluster.Direction.OUTBOUND);
             case FLAPPING -> flap();
-            case SLOW -> throttle(process);
-            case HANGING_DISK -> freezeDisk();
-            case FULL_DISK -> fillDisk();
-            case STOPPED -> signal(process, "TERM");
-            case KILLED -> signal(process, "KILL");
-            case DAMAGED_STORE -> damageStore(process);
+            case SLOW_CPU -> throttle(process);
+            case DISK_HANGS -> freezeDisk();
+            case DISK_FULL -> fillDisk();
+            case GRACEFUL_STOP -> signal(process, "TERM");
+            case KILL -> signal(process, "KILL");
+            case STORE_DAMAGED -> damageStore(process);
+            default -> throw new IllegalArgumentException("the benchmark cannot have " + fault.kind());
         };
     }
 
@@ -80,23 +84,25 @@ record FaultInjector(FaultCluster cluster, int member, Fault.Kind kind) {
     /** Closing the scheduler waits for the end of a running outage. */
     private Injected flap() {
         var scheduler = Executors.newSingleThreadScheduledExecutor();
-        var outages =
-                scheduler.scheduleAtFixedRate(this::cutOffBriefly, 0, FLAP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        int periodMillis = fault.argument() + MILLIS_BETWEEN_OUTAGES;
+        var outages = scheduler.scheduleAtFixedRate(this::cutOffBriefly, 0, periodMillis, TimeUnit.MILLISECONDS);
         return new Injected(() -> !outages.isDone() && cluster.hasDroppedPackets(), scheduler::close);
     }
 
     private void cutOffBriefly() {
         try {
             var partition = cluster.cutOff(member);
-            Uninterruptibles.sleepUninterruptibly(FLAP_OUTAGE);
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(fault.argument()));
             partition.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static Injected throttle(ExternalMember process) throws IOException {
-        var throttle = Commands.start("sh", "-c", THROTTLE, process.pid());
+    private Injected throttle(ExternalMember process) throws IOException {
+        int runningMillis = fault.argument() / 10;
+        int stoppedMillis = fault.argument() - runningMillis;
+        var throttle = Commands.start("sh", "-c", THROTTLE, process.pid(), stoppedMillis / 1e3, runningMillis / 1e3);
         return new Injected(throttle::isAlive, () -> {
             throttle.destroyForcibly().onExit().join();
             process.resume();

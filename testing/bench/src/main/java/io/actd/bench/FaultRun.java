@@ -5,6 +5,7 @@ import com.google.common.io.Closer;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
+import io.actd.testkit.fault.Fault;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -34,7 +35,7 @@ final class FaultRun implements Closeable {
     private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(15);
 
     private final FaultCluster cluster;
-    private final Fault fault;
+    private final FailureRow row;
     private final PrintStream out;
     private final int faulty;
     private final int healthy;
@@ -42,17 +43,17 @@ final class FaultRun implements Closeable {
     private final List<ClientLoad> loads = new ArrayList<>();
     private volatile long faultNanos = System.nanoTime();
 
-    FaultRun(FaultCluster cluster, Fault fault, PrintStream out) {
+    FaultRun(FaultCluster cluster, FailureRow row, PrintStream out) {
         this.cluster = cluster;
-        this.fault = fault;
+        this.row = row;
         this.out = out;
-        this.faulty = fault.onLeader() ? cluster.leader() : FaultCluster.next(cluster.leader());
+        this.faulty = cluster.select(row.fault().target());
         this.healthy = FaultCluster.next(faulty);
     }
 
     /** Throws if the fault has hit a member in the wrong role, or has had no effect. */
     Outcome play() throws Exception {
-        var injector = new FaultInjector(cluster, faulty, fault.kind());
+        var injector = new FaultInjector(cluster, faulty, row.fault());
         injector.prepare();
         connectClients();
         grantDeadLeases();
@@ -64,21 +65,21 @@ final class FaultRun implements Closeable {
             sleepUntil(COMPACTION);
             cluster.compact();
             long term = cluster.status(healthy).getRaftTerm();
-            Preconditions.checkState(
-                    (cluster.leader() == faulty) == fault.onLeader(), "the leader changed before the fault");
+            boolean onLeader = row.fault().target() == Fault.Target.LEADER;
+            Preconditions.checkState((cluster.leader() == faulty) == onLeader, "the leader changed before the fault");
             sleepUntil(0);
             Preconditions.checkState(now() < 1, "the cluster was too slow before the fault");
             out.printf(
                     "%n%s on %s at %s, see %s%n",
-                    fault.name(),
+                    row.name(),
                     cluster.server.name,
                     Instant.now(),
                     cluster.server.process(faulty).logFile());
             try (var injected = injector.inject()) {
                 sleepUntil(DEAD_LEASES_GONE);
-                deadLeases = cluster.keys(healthy, fault.name() + "/dead").size();
+                deadLeases = cluster.keys(healthy, row.name() + "/dead").size();
                 sleepUntil(END);
-                var keys = cluster.keys(healthy, fault.name());
+                var keys = cluster.keys(healthy, row.name());
                 loads.forEach(load -> load.checkLock(keys));
                 elections = cluster.status(healthy).getRaftTerm() - term;
                 Preconditions.checkState(injected.isEffective().call(), "the fault had no effect");
@@ -99,7 +100,7 @@ final class FaultRun implements Closeable {
             for (int member : FaultCluster.MEMBERS) {
                 if (!kind.beginsAt(member == faulty)) continue;
                 var client = clients.register(kind.connect(cluster, member));
-                var load = new ClientLoad(kind, client, fault.name() + "/" + kind + member + "/", this::now);
+                var load = new ClientLoad(kind, client, row.name() + "/" + kind + member + "/", this::now);
                 openings.add(() -> {
                     load.open();
                     return load;
@@ -116,7 +117,7 @@ final class FaultRun implements Closeable {
         for (int member : FaultCluster.MEMBERS) {
             long lease = cluster.call(member, LeaseGrpc.getLeaseGrantMethod(), request.build())
                     .getID();
-            cluster.put(member, fault.name() + "/dead/" + member, "", lease);
+            cluster.put(member, row.name() + "/dead/" + member, "", lease);
         }
     }
 

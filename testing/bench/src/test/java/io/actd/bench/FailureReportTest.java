@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,9 +29,9 @@ class FailureReportTest {
                         .map(name -> "<!-- failures-%s -->\n<!-- /failures-%s -->\n".formatted(name, name))
                         .collect(Collectors.joining()));
 
-        publish(Fault.Kind.SILENT, 42, 40);
-        publish(Fault.Kind.SLOW, 3, 0);
-        publish(Fault.Kind.KILLED, 2, 100);
+        publish("silent-leader", 42, 40);
+        publish("slow-leader", 3, 0);
+        publish("killed-leader", 2, 100);
 
         assertEquals(
                 List.of("42 / 40", "3 / 0 **worse**", "2 / 100"),
@@ -40,10 +41,11 @@ class FailureReportTest {
                 text.contains("5 calls on actd and 100 on etcd, a ratio of **0.050**.\nactd is worse in 2 of"), text);
     }
 
-    private void publish(Fault.Kind kind, int ourFailures, int theirFailures) throws IOException {
+    private void publish(String name, int ourFailures, int theirFailures) throws IOException {
+        var row = FailureRow.select(Pattern.compile(name)).getFirst();
         var report = new FailureReport("etcd", new PrintStream(OutputStream.nullOutputStream()));
-        report.add(new Fault(kind, true), "actd", outcome(ourFailures));
-        report.add(new Fault(kind, true), "etcd", outcome(theirFailures));
+        report.add(row, "actd", outcome(ourFailures));
+        report.add(row, "etcd", outcome(theirFailures));
         report.write(root, true);
     }
 
