@@ -1,8 +1,11 @@
 package io.actd.simulation;
 
 import io.actd.simulation.client.Workload;
-import io.actd.simulation.fault.Fault;
 import io.actd.simulation.fault.FaultGenerator;
+import io.actd.simulation.fault.PlannedFault;
+import io.actd.testkit.TestSize;
+import io.actd.testkit.fault.Fault;
+import io.actd.testkit.fault.Scenario;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param minorityFaults faults of a minority of hosts that last for a while after all others have healed
  * @param injectedBug a defect of all members, to verify that the simulation detects it
  * @param managed null for manual membership
+ * @param steps played after the load, while the clients continue; null if the plan has only planned faults
  */
 public record Plan(
         long seed,
@@ -36,10 +40,11 @@ public record Plan(
         long schedulingDelayNanos,
         long snapshotCount,
         long catchupEntries,
-        List<Fault> minorityFaults,
+        List<PlannedFault> minorityFaults,
         InjectedBug injectedBug,
-        List<Fault> faults,
-        @Nullable ManagedPlan managed) {
+        List<PlannedFault> faults,
+        @Nullable ManagedPlan managed,
+        @Nullable Scenario steps) {
     /**
      * The clients of the cluster.
      *
@@ -78,6 +83,8 @@ public record Plan(
     private static final long COMPACT_EVERY_NANOS = 4_000_000_000L;
     private static final int MAX_MEMBERS = 5;
     private static final long[] SCHEDULING_DELAYS_NANOS = {0, 50_000, 2_000_000};
+    private static final Clients STEADY_CLIENTS =
+            new Clients(5, Workload.Mix.MIXED, 2, false, 2, 40_000_000, 100_000_000, COMPACT_EVERY_NANOS);
 
     public Plan {
         minorityFaults = List.copyOf(minorityFaults);
@@ -87,6 +94,26 @@ public record Plan(
     /** Returns the default plan of a seed. One seed in seven has managed membership. */
     public static Plan of(long seed) {
         return Math.floorMod(seed, 7) == 0 ? managed(seed) : mixed(seed, membersOf(seed));
+    }
+
+    /** Returns the plan that plays a scenario of the test kit under a steady load. The seed varies all times. */
+    public static Plan of(Scenario scenario, long seed) {
+        var random = new SplittableRandom(seed ^ scenario.name().hashCode());
+        return new Plan(
+                seed,
+                scenario.name(),
+                scenario.members(),
+                0,
+                Duration.ofMillis(random.nextInt(1_500, 2_500)),
+                STEADY_CLIENTS,
+                randomSchedulingDelayNanos(random),
+                100,
+                100,
+                List.of(),
+                InjectedBug.NONE,
+                List.of(),
+                null,
+                scenario);
     }
 
     /** Returns whether the members have their extensions. In one mixed plan in eleven they have only what etcd has. */
@@ -129,7 +156,8 @@ public record Plan(
                 List.of(),
                 InjectedBug.NONE,
                 FaultGenerator.managed(random.split(), hosts, load),
-                ManagedPlan.random(random, voters, hosts));
+                ManagedPlan.random(random, voters, hosts),
+                null);
     }
 
     /**
@@ -169,11 +197,12 @@ public record Plan(
                         List.of(),
                         InjectedBug.NONE,
                         faults(random.split(), members, grows ? spares : 0, load),
+                        null,
                         null)
                 .withMinority(FaultGenerator.ofMinority(random.split(), members + spares, load));
     }
 
-    private static List<Fault> faults(SplittableRandom random, int members, int joining, Duration load) {
+    private static List<PlannedFault> faults(SplittableRandom random, int members, int joining, Duration load) {
         var faults = new ArrayList<>(FaultGenerator.mixed(random, members + joining, load));
         faults.addAll(FaultGenerator.growth(random, joining, load));
         faults.addAll(FaultGenerator.lostDisks(random, members + joining, load));
@@ -184,7 +213,7 @@ public record Plan(
             faults.removeIf(fault -> fault.kind() == Fault.Kind.DISK_ERRORS);
         }
         faults.addAll(FaultGenerator.partialFailures(random, members + joining, load));
-        faults.sort(Comparator.comparingLong(Fault::atNanos));
+        faults.sort(Comparator.comparingLong(PlannedFault::atNanos));
         return faults;
     }
 
@@ -214,8 +243,13 @@ public record Plan(
                 remaining);
     }
 
+    /** Returns this plan with clients and faults that end after this time, as with {@code --load-millis}. */
+    public Plan withLoad(Duration newLoad) {
+        return with(seed, newLoad, clients, minorityFaults, injectedBug, faults);
+    }
+
     /** Returns this plan with only these faults, and without minority faults. */
-    public Plan withFaults(List<Fault> newFaults) {
+    public Plan withFaults(List<PlannedFault> newFaults) {
         return with(seed, load, clients, List.of(), injectedBug, newFaults);
     }
 
@@ -225,7 +259,7 @@ public record Plan(
     }
 
     /** Returns this plan with faults that a minority keeps after all others have healed. */
-    public Plan withMinority(List<Fault> newFaults) {
+    public Plan withMinority(List<PlannedFault> newFaults) {
         return with(seed, load, clients, newFaults, injectedBug, faults);
     }
 
@@ -233,9 +267,9 @@ public record Plan(
             long newSeed,
             Duration newLoad,
             Clients newClients,
-            List<Fault> newMinorityFaults,
+            List<PlannedFault> newMinorityFaults,
             InjectedBug newBug,
-            List<Fault> newFaults) {
+            List<PlannedFault> newFaults) {
         return new Plan(
                 newSeed,
                 scenario,
@@ -249,14 +283,17 @@ public record Plan(
                 newMinorityFaults,
                 newBug,
                 newFaults,
-                managed);
+                managed,
+                steps);
     }
 
     /** Returns the command line that replays this plan. */
     public String command() {
         var mix = managed == null ? "--members " + members : "--managed";
-        var selector = scenario.isEmpty() ? mix : "--scenario " + scenario;
-        return "testing/simulate " + selector + " --seed " + seed
+        var name = steps == null ? scenario : '"' + scenario + '"';
+        var selector = scenario.isEmpty() ? mix : "--scenario " + name;
+        var size = steps == null ? "" : TestSize.of("", "JAVA_TOOL_OPTIONS=-Dactd.fullSize=true ");
+        return size + "testing/simulate " + selector + " --seed " + seed
                 + (injectedBug == InjectedBug.NONE ? "" : " " + injectedBug.option());
     }
 }

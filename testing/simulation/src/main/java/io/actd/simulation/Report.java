@@ -1,7 +1,7 @@
 package io.actd.simulation;
 
 import io.actd.simulation.check.CoverageEvent;
-import io.actd.simulation.fault.Fault;
+import io.actd.testkit.fault.Fault;
 import java.util.List;
 import java.util.Map;
 

@@ -38,6 +38,7 @@ import io.actd.simulation.fault.FaultGenerator;
 import io.actd.simulation.fault.LostDisks;
 import io.actd.simulation.fault.MemberChanges;
 import io.actd.simulation.fault.Nemesis;
+import io.actd.simulation.fault.SimulatedCluster;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.Trace;
@@ -192,6 +193,7 @@ public final class Simulation {
         var load = new Clients();
         load.start();
         runFor(plan.load());
+        playSteps(nemesis);
         long outageNanos = longestOutageNanos();
         long majorityNanos =
                 isRepaired() && !plan.minorityFaults().isEmpty() ? runWithMinorityFaults(nemesis, load) : 0;
@@ -237,6 +239,24 @@ public final class Simulation {
                 coverage(history),
                 searchedWindows,
                 violations);
+    }
+
+    private void playSteps(Nemesis nemesis) {
+        var steps = plan.steps();
+        if (steps == null) return;
+        var cluster = new SimulatedCluster(
+                hosts, nemesis, recorder, queue, random.split(), this::isRepaired, this::runUnlessViolated);
+        try {
+            cluster.heal(); // a scenario begins when all members serve
+            steps.playOn(cluster);
+        } catch (AssertionError e) {
+            if (violations.isEmpty()) reportViolation("SCENARIO " + e.getMessage());
+        }
+    }
+
+    private void runUnlessViolated(Duration time) {
+        runFor(time);
+        if (!violations.isEmpty()) throw new AssertionError(violations.getFirst());
     }
 
     /**

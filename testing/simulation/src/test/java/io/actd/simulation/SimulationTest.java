@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.simulation.check.CoverageEvent;
-import io.actd.simulation.fault.Fault;
 import io.actd.simulation.fault.Nemesis;
 import io.actd.simulation.runner.Failure;
 import io.actd.simulation.runner.FailurePrinter;
 import io.actd.simulation.runner.RunSummary;
 import io.actd.simulation.runner.SimulationRunner;
+import io.actd.testkit.TestSize;
+import io.actd.testkit.fault.Fault;
+import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
@@ -21,13 +24,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The seeds that {@code ./check} runs. A failure prints its command, and the first failure also that of a smaller
- * simulation.
+ * Runs random mixes of faults. A failure prints its command, and the first failure of a fixed seed also that of a
+ * smaller simulation.
  */
 class SimulationTest {
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 24);
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", TestSize.of(9, 240));
     /** The number of seeds that are run twice; {@code testing/soak} does it with 2400. */
-    private static final int TWICE = Integer.getInteger("simulation.twice", 1);
+    private static final int TWICE = Integer.getInteger("simulation.twice", TestSize.of(1, 24));
+
+    private static final int NEW_SEEDS = TestSize.of(10, 100);
+    private static final Duration SHORT_LOAD = Duration.ofSeconds(15);
+
+    /** What the additional clients of the first nine seeds must achieve. */
+    private static final List<CoverageEvent> CLIENT_EVENTS = List.of(
+            CoverageEvent.CALL_SHED,
+            CoverageEvent.CALL_QUEUED,
+            CoverageEvent.WRITE_DEDUPLICATED,
+            CoverageEvent.PUT_WITH_TTL,
+            CoverageEvent.UNDONE,
+            CoverageEvent.QUOTA_EXCEEDED,
+            CoverageEvent.USAGE_READ,
+            CoverageEvent.LOCK_CONTENDED,
+            CoverageEvent.RANGE_STREAMED);
 
     /** With this number of seeds, every kind of fault and every failpoint certainly occurs. */
     private static final int ALL_FAULTS = 2_400;
@@ -72,30 +90,33 @@ class SimulationTest {
                     9230,
                     3)); // a bug of the simulation: a call still in flight at the end was missing from the history
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void regressionSeeds_violateNoInvariant() {
         assertNoneFailed(run(REGRESSIONS.iterator(), false));
     }
 
+    /** Seeds 1 and 2 have three members, seed 3 has one, and seed 7 has managed membership. */
     @Test
-    void firstSeeds_violateNoInvariant() {
-        var summary = run(seeds(1, 9), false);
-
-        assertNoneFailed(summary);
-        assertEquals(9, summary.seeds());
-        for (var event : List.of(
-                CoverageEvent.CALL_SHED,
-                CoverageEvent.CALL_QUEUED,
-                CoverageEvent.WRITE_DEDUPLICATED,
-                CoverageEvent.PUT_WITH_TTL,
-                CoverageEvent.UNDONE,
-                CoverageEvent.QUOTA_EXCEEDED,
-                CoverageEvent.USAGE_READ,
-                CoverageEvent.LOCK_CONTENDED,
-                CoverageEvent.RANGE_STREAMED)) {
-            assertTrue(summary.times(event) > 0, event + " never occurred");
+    void shortRuns_violateNoInvariant() {
+        for (long seed : List.of(1L, 2L, 3L, 7L)) {
+            var plan = Plan.of(seed).withLoad(SHORT_LOAD);
+            assertEquals(
+                    List.of(),
+                    Simulation.run(plan).violations(),
+                    plan.command() + " --load-millis " + SHORT_LOAD.toMillis());
         }
+    }
+
+    /** A failure is a fault of actd or of a checker, even if the commit has not caused it. */
+    @Test
+    @Tag("slow")
+    void newSeeds_violateNoInvariant() {
+        long first = new SecureRandom().nextLong(1L << 40);
+        var plans = LongStream.range(first, first + NEW_SEEDS).mapToObj(Plan::of).toList();
+        plans.forEach(plan -> System.out.println("new seed: " + plan.command()));
+
+        assertNoneFailed(SimulationRunner.run(plans.iterator(), THREADS, false, System.out::println));
     }
 
     @Test
@@ -119,10 +140,11 @@ class SimulationTest {
         System.out.println("simulation: " + summary.summary((System.nanoTime() - startNanos) / 1e9));
         assertNoneFailed(summary);
         assertEquals(SEEDS, summary.seeds());
+        for (var event : CLIENT_EVENTS) assertTrue(summary.times(event) > 0, event + " never occurred");
         if (SEEDS < ALL_FAULTS) return;
-        // Only a scenario violates the assumption of bootstrapping.
+        // Only a scenario violates the assumption of bootstrapping, and no plan has the kinds after that one.
         assertEquals(
-                EnumSet.complementOf(EnumSet.of(Fault.Kind.SECOND_CLUSTER)),
+                EnumSet.range(Fault.Kind.KILL, Fault.Kind.FAULT_IN_CHANGE),
                 summary.faultsByKind().keySet());
         assertEquals(Set.copyOf(Nemesis.FAILPOINTS), summary.crashes().keySet());
         assertTrue(summary.virtualSeconds() >= 2 * 86_400, "two days: " + summary.virtualSeconds());

@@ -13,7 +13,7 @@ class WalCorruptionCheckTest {
 
     private final WalCorruptionCheck check = new WalCorruptionCheck(1, BYTES);
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void walTruncatedAnywhere_recoversCompleteBatchesOrIsRejected() {
         var truncations = check.checkTruncations();
@@ -21,7 +21,7 @@ class WalCorruptionCheckTest {
         assertTrue(truncations.tried() >= BYTES, () -> "truncations " + truncations.tried());
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void anyBitFlipped_isDetectedOrHarmless() {
         var flips = check.checkBitFlips();

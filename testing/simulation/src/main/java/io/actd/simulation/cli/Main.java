@@ -9,13 +9,15 @@ import io.actd.simulation.runner.Failure;
 import io.actd.simulation.runner.FailurePrinter;
 import io.actd.simulation.runner.Shrinker;
 import io.actd.simulation.runner.SimulationRunner;
-import io.actd.simulation.scenario.Scenario;
 import io.actd.simulation.scenario.ScenarioResult;
-import io.actd.simulation.scenario.Scenarios;
+import io.actd.simulation.scenario.TimedScenarios;
+import io.actd.testkit.fault.Scenarios;
 import java.time.Duration;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,16 +60,20 @@ public final class Main implements Callable<Integer> {
             description = "number of seeds that run in parallel (default: ${DEFAULT-VALUE})")
     private int threads = 1;
 
+    private @Nullable LongFunction<Plan> scenario;
+
     @Option(
             names = "--scenario",
             paramLabel = "NAME",
-            description =
-                    "runs one scenario of docs/design/track-record.md (D1, R1, W1...) instead of a mix of all faults")
-    private @Nullable Scenario scenario;
+            description = "runs one scenario instead of a mix of all faults: one of docs/design/track-record.md"
+                    + " (D1, R1, W1...), or one that real processes also play (\"leader killed\"...)")
+    void scenario(String name) {
+        scenario = plansOf(name);
+    }
 
     @Option(
             names = "--scenarios",
-            description = "runs all scenarios with a few seeds, and prints the events that they reached")
+            description = "runs all timed scenarios with a few seeds, and prints the events that they reached")
     private boolean scenarios;
 
     @Option(names = "--trace", description = "prints the trace")
@@ -124,9 +130,7 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command; exits with status 1 if an invariant was violated. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new Main())
-                .registerConverter(Scenario.class, Scenarios::named)
-                .execute(args));
+        System.exit(new CommandLine(new Main()).execute(args));
     }
 
     @Override
@@ -135,9 +139,19 @@ public final class Main implements Callable<Integer> {
         return ok ? 0 : 1;
     }
 
+    /** Returns the plans of the timed or shared scenario with this name, by seed. */
+    private static LongFunction<Plan> plansOf(String name) {
+        if (TimedScenarios.names().contains(name)) return TimedScenarios.named(name)::plan;
+        for (var shared : Scenarios.all()) {
+            if (shared.name().equals(name)) return s -> Plan.of(shared, s);
+        }
+        throw new NoSuchElementException(
+                "no scenario " + name + "; there are " + TimedScenarios.names() + " and " + Scenarios.all());
+    }
+
     private Plan plan(long s) {
         var plan = scenario != null
-                ? scenario.plan(s)
+                ? scenario.apply(s)
                 : managed ? Plan.managed(s) : members == 0 ? Plan.of(s) : Plan.mixed(s, members);
         return plan.with(
                 lyingDisks ? InjectedBug.LYING_DISKS : noIdentities ? InjectedBug.NO_IDENTITIES : InjectedBug.NONE);
@@ -166,7 +180,7 @@ public final class Main implements Callable<Integer> {
 
     private static boolean runScenarios() {
         boolean ok = true;
-        for (var each : Scenarios.all()) {
+        for (var each : TimedScenarios.all()) {
             var result = ScenarioResult.of(each, SEEDS_PER_SCENARIO);
             System.out.println(result.summary());
             result.failures().forEach(System.out::println);

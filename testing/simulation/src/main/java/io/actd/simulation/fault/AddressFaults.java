@@ -10,7 +10,7 @@ import java.util.List;
  * liveness therefore hold only if the members find each other by themselves.
  */
 record AddressFaults(List<Host> hosts, Nemesis nemesis) {
-    void begin(Fault fault, Host host) {
+    void begin(PlannedFault fault, Host host) {
         var next = hosts.get((hosts.indexOf(host) + 1) % hosts.size());
         var former = host.addresses().listen();
         switch (fault.kind()) {
@@ -32,7 +32,7 @@ record AddressFaults(List<Host> hosts, Nemesis nemesis) {
         nemesis.count(fault);
     }
 
-    private static String unused(Host host, Fault fault) {
+    private static String unused(Host host, PlannedFault fault) {
         return "http://" + host.name() + "-" + fault.atNanos() + ":2380";
     }
 

@@ -20,11 +20,11 @@ record AffectedLinks(int number) {
     /** All links of the host. */
     static final AffectedLinks HOST_LINKS = new AffectedLinks(OF_HOST);
 
-    static AffectedLinks of(Fault fault) {
+    static AffectedLinks of(PlannedFault fault) {
         return new AffectedLinks(fault.argument() / STRENGTH_LIMIT);
     }
 
-    static int strength(Fault fault) {
+    static int strength(PlannedFault fault) {
         return fault.argument() % STRENGTH_LIMIT;
     }
 

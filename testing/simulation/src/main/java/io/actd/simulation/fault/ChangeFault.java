@@ -1,5 +1,6 @@
 package io.actd.simulation.fault;
 
+import io.actd.testkit.fault.Fault;
 import java.util.List;
 
 /** A fault that is aimed at the middle of a membership change. */

@@ -8,9 +8,9 @@ import io.actd.simulation.check.MembershipState;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.SimulatedNetwork;
 import io.actd.simulation.cluster.SimulatedNetwork.Link;
-import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.scheduler.VirtualProcess;
 import io.actd.statemachine.cluster.ConfChanges;
+import io.actd.testkit.fault.Fault.Kind;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
@@ -38,7 +38,7 @@ final class ChangeFaults {
     private final Supplier<MembershipState> membership;
     private final VirtualProcess process;
     private final SplittableRandom random;
-    private final Deque<Fault> armed = new ArrayDeque<>();
+    private final Deque<PlannedFault> armed = new ArrayDeque<>();
     private long lastIndex;
     private @Nullable Change uncommitted;
 
@@ -57,7 +57,7 @@ final class ChangeFaults {
         this.random = random;
     }
 
-    void arm(Fault fault) {
+    void arm(PlannedFault fault) {
         armed.push(fault);
         nemesis.undoAfter(fault, () -> armed.remove(fault));
     }
@@ -147,7 +147,7 @@ final class ChangeFaults {
         process.after(
                 delayNanos,
                 "fault",
-                () -> nemesis.begin(new Fault(process.nanoTime(), kind, hosts.indexOf(host), OFF_NANOS, 0)));
+                () -> nemesis.begin(new PlannedFault(process.nanoTime(), kind, hosts.indexOf(host), OFF_NANOS, 0)));
     }
 
     private void disconnect(List<Link> links, long nanos) {

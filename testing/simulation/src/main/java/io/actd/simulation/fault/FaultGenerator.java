@@ -2,7 +2,7 @@ package io.actd.simulation.fault;
 
 import io.actd.simulation.cluster.FailureDetector;
 import io.actd.simulation.cluster.FileDamage;
-import io.actd.simulation.fault.Fault.Kind;
+import io.actd.testkit.fault.Fault.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 
 /** Generates random faults. */
 public final class FaultGenerator {
-    private static final long UNTIL_HEALED_NANOS = 3_600_000_000_000L;
+    static final long UNTIL_HEALED_NANOS = 3_600_000_000_000L;
 
     /** A little more than the number of disk operations until a new member serves. */
     private static final int FIRST_START_DISK_OPERATIONS = 80;
@@ -56,7 +56,7 @@ public final class FaultGenerator {
     private FaultGenerator() {}
 
     /** Returns a mix of faults for a managed cluster, of which many outlast a grace period. */
-    public static List<Fault> managed(SplittableRandom random, int hosts, Duration duration) {
+    public static List<PlannedFault> managed(SplittableRandom random, int hosts, Duration duration) {
         var faults = new ArrayList<>(mixed(random, hosts, duration));
         faults.removeIf(fault -> MANUAL_KINDS.contains(fault.kind()));
         var kinds = randomSubset(List.copyOf(EnumSet.range(Kind.PROCESS_DIES, Kind.FAULT_IN_CHANGE)), random);
@@ -69,12 +69,12 @@ public final class FaultGenerator {
         }
         faults.addAll(addresses(random, hosts, duration));
         faults.addAll(partialFailures(random, hosts, duration));
-        faults.sort(Comparator.comparingLong(Fault::atNanos));
+        faults.sort(Comparator.comparingLong(PlannedFault::atNanos));
         return faults;
     }
 
     /** Returns a mix of faults for that duration: few for some seeds, many for others, or only one kind. */
-    public static List<Fault> mixed(SplittableRandom random, int members, Duration duration) {
+    public static List<PlannedFault> mixed(SplittableRandom random, int members, Duration duration) {
         var kinds = randomSubset(GENERAL_KINDS, random);
         long meanGapNanos = 1_000_000_000L + random.nextLong(9_000_000_000L);
         var faults = new ArrayList<>(draw(kinds, meanGapNanos, members, duration, random));
@@ -83,13 +83,13 @@ public final class FaultGenerator {
         }
         if (random.nextInt(4) == 0) faults.addAll(bursts(members, duration, random));
         if (random.nextInt(4) == 0) faults.addAll(firstStartCrashes(members, random));
-        faults.sort(Comparator.comparingLong(Fault::atNanos));
+        faults.sort(Comparator.comparingLong(PlannedFault::atNanos));
         return faults;
     }
 
     /** Returns bursts: a few seconds with so many faults that the cluster cannot recover between them. */
-    private static List<Fault> bursts(int members, Duration duration, SplittableRandom random) {
-        var faults = new ArrayList<Fault>();
+    private static List<PlannedFault> bursts(int members, Duration duration, SplittableRandom random) {
+        var faults = new ArrayList<PlannedFault>();
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
             long begin = random.nextLong(duration.toNanos());
             var length = Duration.ofMillis(1_000 + random.nextInt(4_000));
@@ -102,11 +102,11 @@ public final class FaultGenerator {
     }
 
     /** Returns crashes that are armed at time 0, so that they hit initial members as well as hosts that join later. */
-    private static List<Fault> firstStartCrashes(int members, SplittableRandom random) {
-        var faults = new ArrayList<Fault>();
+    private static List<PlannedFault> firstStartCrashes(int members, SplittableRandom random) {
+        var faults = new ArrayList<PlannedFault>();
         for (int host = 0; host < members; host++) {
             int operation = random.nextInt(FIRST_START_DISK_OPERATIONS);
-            if (random.nextBoolean()) faults.add(new Fault(0, Kind.CRASH_IN_FIRST_START, host, 0, operation));
+            if (random.nextBoolean()) faults.add(new PlannedFault(0, Kind.CRASH_IN_FIRST_START, host, 0, operation));
         }
         return faults;
     }
@@ -115,14 +115,14 @@ public final class FaultGenerator {
      * Returns, for one seed in four, disks that are lost permanently, a majority of disks that is missing temporarily,
      * or cloned disks.
      */
-    public static List<Fault> lostDisks(SplittableRandom random, int members, Duration duration) {
+    public static List<PlannedFault> lostDisks(SplittableRandom random, int members, Duration duration) {
         if (random.nextInt(4) != 0) return List.of();
         long meanGapNanos = 2_000_000_000L + random.nextLong(18_000_000_000L);
         return draw(randomSubset(DISK_LOSS_KINDS, random), meanGapNanos, members, duration, random);
     }
 
     /** Returns, for one seed in three, wrong, reused, swapped and changed peer addresses. */
-    public static List<Fault> addresses(SplittableRandom random, int hosts, Duration duration) {
+    public static List<PlannedFault> addresses(SplittableRandom random, int hosts, Duration duration) {
         if (hosts < 2 || random.nextInt(3) != 0) return List.of();
         var kinds = randomSubset(List.copyOf(EnumSet.range(Kind.ADDRESS_WRONG, Kind.ADDRESSES_CHANGED)), random);
         return draw(kinds, random.nextLong(3_000_000_000L, 20_000_000_000L), hosts, duration, random);
@@ -132,7 +132,7 @@ public final class FaultGenerator {
      * Returns, for one seed in two, slow CPUs and WALs, hanging stores, low bandwidth and false alarms. Many last long
      * enough for a handover.
      */
-    public static List<Fault> partialFailures(SplittableRandom random, int hosts, Duration duration) {
+    public static List<PlannedFault> partialFailures(SplittableRandom random, int hosts, Duration duration) {
         if (random.nextBoolean()) return List.of();
         var kinds = randomSubset(List.copyOf(EnumSet.range(Kind.SLOW_CPU, Kind.FALSE_ALARM)), random);
         return draw(kinds, random.nextLong(2_000_000_000L, 12_000_000_000L), hosts, duration, random).stream()
@@ -144,9 +144,9 @@ public final class FaultGenerator {
      * Returns, for one seed in four, rounds of damage in which each store may be hit, and a stopped member may fall
      * behind.
      */
-    public static List<Fault> damagedStores(SplittableRandom random, int hosts, Duration duration) {
+    public static List<PlannedFault> damagedStores(SplittableRandom random, int hosts, Duration duration) {
         if (hosts < 2 || random.nextInt(4) != 0) return List.of();
-        var faults = new ArrayList<Fault>();
+        var faults = new ArrayList<PlannedFault>();
         for (var off :
                 draw(List.of(Kind.OFF), random.nextLong(3_000_000_000L, 15_000_000_000L), hosts, duration, random)) {
             if (random.nextBoolean()) faults.add(off);
@@ -158,9 +158,9 @@ public final class FaultGenerator {
     }
 
     /** Returns disk rollbacks, mixed with faults that do not change the leader. */
-    public static List<Fault> diskRollbacks(SplittableRandom random, int members, Duration duration) {
+    public static List<PlannedFault> diskRollbacks(SplittableRandom random, int members, Duration duration) {
         long meanGapNanos = 1_000_000_000L + random.nextLong(4_000_000_000L);
-        var faults = new ArrayList<Fault>();
+        var faults = new ArrayList<PlannedFault>();
         for (var fault : draw(ROLLBACK_KINDS, meanGapNanos, members, duration, random)) {
             faults.add(
                     fault.kind() == Kind.CLOCK_JUMP
@@ -171,18 +171,18 @@ public final class FaultGenerator {
     }
 
     /** Returns one join for each spare host, first as a learner or directly as a voter. */
-    public static List<Fault> growth(SplittableRandom random, int spares, Duration duration) {
-        var joins = new ArrayList<Fault>();
+    public static List<PlannedFault> growth(SplittableRandom random, int spares, Duration duration) {
+        var joins = new ArrayList<PlannedFault>();
         long gapNanos = duration.toNanos() / (spares + 1);
         for (int i = 0; i < spares; i++) {
             long at = i * gapNanos + random.nextLong(gapNanos);
-            joins.add(new Fault(at, Kind.MEMBER_JOINS, 0, 0, random.nextInt(2)));
+            joins.add(new PlannedFault(at, Kind.MEMBER_JOINS, 0, 0, random.nextInt(2)));
         }
         return joins;
     }
 
     /** Returns the largest clock drift of these faults, e.g. 0.01 for one percent. */
-    public static double maxClockDrift(List<Fault> faults) {
+    public static double maxClockDrift(List<PlannedFault> faults) {
         return faults.stream()
                 .filter(fault -> fault.kind() == Kind.CLOCK_DRIFT)
                 .mapToDouble(fault -> Math.abs(fault.argument()) / 1000.0)
@@ -191,14 +191,15 @@ public final class FaultGenerator {
     }
 
     /** Returns, for one seed in four, faults of a minority that start at {@code from}, when all other faults heal. */
-    public static List<Fault> ofMinority(SplittableRandom random, int hosts, Duration from) {
-        var faults = new ArrayList<Fault>();
+    public static List<PlannedFault> ofMinority(SplittableRandom random, int hosts, Duration from) {
+        var faults = new ArrayList<PlannedFault>();
         int maxFaults = random.nextInt(4) == 0 ? (hosts - 1) / 2 : 0;
         int first = random.nextInt(hosts);
         for (int i = 0; i < maxFaults && (i == 0 || random.nextBoolean()); i++) {
             var kind = MINORITY_KINDS.get(random.nextInt(MINORITY_KINDS.size()));
-            int host = i == 0 && random.nextBoolean() ? Fault.LEADER : (first + i) % hosts;
-            faults.add(new Fault(from.toNanos(), kind, host, UNTIL_HEALED_NANOS, tolerableArgument(kind, random)));
+            int host = i == 0 && random.nextBoolean() ? PlannedFault.LEADER : (first + i) % hosts;
+            int argument = tolerableArgument(kind, random);
+            faults.add(new PlannedFault(from.toNanos(), kind, host, UNTIL_HEALED_NANOS, argument));
         }
         return faults;
     }
@@ -222,9 +223,9 @@ public final class FaultGenerator {
         return kinds;
     }
 
-    private static List<Fault> draw(
+    private static List<PlannedFault> draw(
             List<Kind> kinds, long meanGapNanos, int members, Duration duration, SplittableRandom random) {
-        var faults = new ArrayList<Fault>();
+        var faults = new ArrayList<PlannedFault>();
         for (long at = random.nextLong(meanGapNanos * 2);
                 at < duration.toNanos();
                 at += random.nextLong(meanGapNanos * 2)) {
@@ -234,7 +235,7 @@ public final class FaultGenerator {
         return faults;
     }
 
-    private static Fault of(Kind kind, long at, int members, SplittableRandom random) {
+    private static PlannedFault of(Kind kind, long at, int members, SplittableRandom random) {
         int host = kind == Kind.MOVE_LEADER ? random.nextInt(members) : random.nextInt(members + 1) - 1;
         long duration = random.nextInt(3) == 0 ? random.nextLong(8_000_000_000L) : random.nextLong(1_500_000_000L);
         int argument =
@@ -263,6 +264,6 @@ public final class FaultGenerator {
                         AffectedLinks.random(random, members).argument(1 << random.nextInt(10));
                     default -> 0;
                 };
-        return new Fault(at, kind, host, duration, argument);
+        return new PlannedFault(at, kind, host, duration, argument);
     }
 }

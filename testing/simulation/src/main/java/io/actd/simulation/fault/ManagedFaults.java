@@ -52,7 +52,7 @@ public final class ManagedFaults {
         if (message instanceof PeerMessage.Raft raft) changeFaults.onSent(raft.message());
     }
 
-    void begin(Fault fault, Host host) {
+    void begin(PlannedFault fault, Host host) {
         switch (fault.kind()) {
             case PROCESS_DIES -> {
                 nemesis.countIf(host.isRunning(), fault);

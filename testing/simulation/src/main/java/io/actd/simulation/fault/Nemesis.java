@@ -10,6 +10,7 @@ import io.actd.simulation.cluster.SecondCluster;
 import io.actd.simulation.cluster.SimulatedNetwork;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
+import io.actd.testkit.fault.Fault;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -114,7 +115,7 @@ public final class Nemesis {
     }
 
     /** Schedules all faults. Those at time 0 start immediately, before any host does. */
-    public void schedule(List<Fault> faults) {
+    public void schedule(List<PlannedFault> faults) {
         for (var fault : faults) {
             if (fault.atNanos() == 0) begin(fault);
             else process.after(fault.atNanos(), "fault", () -> begin(fault));
@@ -145,7 +146,8 @@ public final class Nemesis {
         undoAll();
     }
 
-    private void undoAll() {
+    /** Heals all faults. Others may still begin. */
+    void undoAll() {
         hosts.forEach(host -> host.crashes().disarm());
         var all = List.copyOf(toUndo);
         toUndo.clear();
@@ -158,7 +160,7 @@ public final class Nemesis {
      *
      * @return the healthy hosts, which can all reach each other
      */
-    public List<Host> healAllBut(List<Fault> minority) {
+    public List<Host> healAllBut(List<PlannedFault> minority) {
         undoAll();
         var members = hosts.stream().filter(Host::isInService).toList();
         var affected = new LinkedHashSet<Host>();
@@ -176,7 +178,7 @@ public final class Nemesis {
                 .toList();
     }
 
-    void begin(Fault fault) {
+    void begin(PlannedFault fault) {
         var host = target(fault);
         if (finished || host == null) return;
         stability.recordDisturbance();
@@ -240,20 +242,25 @@ public final class Nemesis {
                 process.after(fault.durationNanos() / 2, "meet", second::meetFirst);
                 undoAfter(fault, () -> countIf(second.stop(), fault));
             }
+            case UNPLUGGED -> {
+                partition(fault, host);
+                dropCalls(host, fault);
+            }
+            case FLAPPING, DISK_HANGS -> throw new IllegalArgumentException("not simulated: " + fault);
         }
     }
 
     /** Counts a fault whose effect is known at once. The others count themselves later. */
-    void countIf(boolean effective, Fault fault) {
+    void countIf(boolean effective, PlannedFault fault) {
         if (effective) count(fault);
     }
 
-    void count(Fault fault) {
+    void count(PlannedFault fault) {
         effectiveFaults.merge(fault.kind(), 1, Integer::sum);
     }
 
-    private @Nullable Host target(Fault fault) {
-        return fault.host() == Fault.LEADER ? leader() : hosts.get(fault.host());
+    private @Nullable Host target(PlannedFault fault) {
+        return fault.host() == PlannedFault.LEADER ? leader() : hosts.get(fault.host());
     }
 
     private Host neighbour(Host host) {
@@ -264,7 +271,7 @@ public final class Nemesis {
         return hosts.stream().filter(Host::isLeader).findFirst().orElse(null);
     }
 
-    void undoAfter(Fault fault, Runnable undo) {
+    void undoAfter(PlannedFault fault, Runnable undo) {
         Runnable once = () -> {
             undo.run();
             stability.onFaultEnded();
@@ -280,7 +287,7 @@ public final class Nemesis {
      * Heals the fault after its duration. It counts only if {@code evidence} has grown by then, which shows that it
      * took effect.
      */
-    private void undoAfter(Fault fault, LongSupplier evidence, Runnable undo) {
+    private void undoAfter(PlannedFault fault, LongSupplier evidence, Runnable undo) {
         long before = evidence.getAsLong();
         undoAfter(fault, () -> {
             if (evidence.getAsLong() > before) count(fault);
@@ -296,21 +303,21 @@ public final class Nemesis {
         return withLostData > 0;
     }
 
-    private boolean loseDisksTemporarily(Host first, Fault fault) {
+    private boolean loseDisksTemporarily(Host first, PlannedFault fault) {
         var restore = lostDisks.loseMajority(first);
         if (restore.isEmpty()) return false;
         undoAfter(fault, restore.get());
         return true;
     }
 
-    private boolean cloneDisk(Host host, Fault fault) {
+    private boolean cloneDisk(Host host, PlannedFault fault) {
         var copy = host.startClone();
         if (copy == null) return false;
         undoAfter(fault, copy::kill);
         return true;
     }
 
-    private void rollBackLater(Host host, Fault fault) {
+    private void rollBackLater(Host host, PlannedFault fault) {
         var rollBack = host.backUpDisk();
         process.after(fault.durationNanos(), "image", () -> lostDisks.rollBack(host, rollBack, () -> count(fault)));
     }
@@ -319,7 +326,7 @@ public final class Nemesis {
      * Counts when the process has crashed there. The repair failpoints need a torn WAL, which only a power loss during
      * a write leaves.
      */
-    private void crashAt(Host host, Fault fault) {
+    private void crashAt(Host host, PlannedFault fault) {
         int number = fault.argument();
         var cause = number % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
         var failpoint = FAILPOINTS.get(number / 2 % FAILPOINTS.size());
@@ -328,13 +335,13 @@ public final class Nemesis {
     }
 
     /** Counts when the process has crashed at that operation. */
-    private void crashInFirstStart(Host host, Fault fault) {
+    private void crashInFirstStart(Host host, PlannedFault fault) {
         var cause = fault.argument() % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
         host.crashes().atDiskOperation(fault.argument(), cause, () -> count(fault));
     }
 
     /** Causes several power losses during writes, because not every one leaves a torn WAL. */
-    private void tearWrites(Host host, Fault fault, int times) {
+    private void tearWrites(Host host, PlannedFault fault, int times) {
         host.crashes().atFailpoint(TORN_WRITE_FAILPOINT, ExitCause.POWER_LOST, () -> {
             crashes.merge(TORN_WRITE_FAILPOINT, 1, Integer::sum);
             count(fault);
@@ -342,21 +349,21 @@ public final class Nemesis {
         });
     }
 
-    private void crashAt(Host host, String failpoint, ExitCause cause, Fault fault) {
+    private void crashAt(Host host, String failpoint, ExitCause cause, PlannedFault fault) {
         host.crashes().atFailpoint(failpoint, cause, () -> {
             crashes.merge(failpoint, 1, Integer::sum);
             count(fault);
         });
     }
 
-    private void pause(Host host, Fault fault) {
+    private void pause(Host host, PlannedFault fault) {
         var paused = host.process();
         if (paused == null || paused.isPaused()) return;
         paused.pause();
         undoAfter(fault, paused::parkedTasks, paused::resume);
     }
 
-    private void delayTasks(Host host, Fault fault, Function<VirtualProcess, Runnable> delay) {
+    private void delayTasks(Host host, PlannedFault fault, Function<VirtualProcess, Runnable> delay) {
         var running = host.process();
         if (running != null) undoAfter(fault, running::parkedTasks, delay.apply(running));
     }
@@ -371,7 +378,7 @@ public final class Nemesis {
         return reported;
     }
 
-    boolean switchOff(Host host, Fault fault, BooleanSupplier stop) {
+    boolean switchOff(Host host, PlannedFault fault, BooleanSupplier stop) {
         host.setPoweredOff(true);
         boolean wasRunning = stop.getAsBoolean();
         undoAfter(fault, () -> {
@@ -381,31 +388,31 @@ public final class Nemesis {
         return wasRunning;
     }
 
-    private void dropCalls(Host host, Fault fault) {
+    private void dropCalls(Host host, PlannedFault fault) {
         host.clientPort().setDropping(true);
         undoAfter(
                 fault, host.clientPort()::droppedCalls, () -> host.clientPort().setDropping(false));
     }
 
-    private void slowDisk(Host host, Fault fault) {
+    private void slowDisk(Host host, PlannedFault fault) {
         var undo = host.disk().slowBy(fault.argument() * 1_000_000L);
         undoAfter(fault, host.disk()::slowSyncs, undo);
     }
 
     /** Counts when the member has exited because of it. */
-    private void failDisk(Host host, Fault fault) {
+    private void failDisk(Host host, PlannedFault fault) {
         var undo = host.disk().fail(fault.argument());
         undoAfter(fault, host::diskErrorExits, undo);
     }
 
     /** Counts if a write failed for lack of space. */
-    private void fillDisk(Host host, Fault fault) {
+    private void fillDisk(Host host, PlannedFault fault) {
         var undo = host.disk().fill(fault.argument());
         undoAfter(fault, host.disk()::noSpaceErrors, undo);
     }
 
     /** Counts when the member has failed to start. */
-    private void flipBit(Host host, Fault fault) {
+    private void flipBit(Host host, PlannedFault fault) {
         int drawn = fault.argument();
         var cause = drawn % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
         corruptions.flip(host, cause, drawn / 2 % 2 == 0, drawn / 4 % 2 == 0, () -> count(fault));
@@ -415,7 +422,7 @@ public final class Nemesis {
      * The fault ends with the scrub, so the repair must fit into the time in which a cluster recovers from any other
      * fault.
      */
-    private void damageStore(Host host, Fault fault, int attempts) {
+    private void damageStore(Host host, PlannedFault fault, int attempts) {
         if (finished || attempts == 0) return;
         var kind = List.of(FileDamage.Kind.values()).get(fault.argument());
         if (damagedStores.damage(host, kind)) {
@@ -436,7 +443,7 @@ public final class Nemesis {
         return host.stop(ExitCause.KILLED);
     }
 
-    private void partition(Fault fault, Host host) {
+    private void partition(PlannedFault fault, Host host) {
         var all = hosts.stream().map(Host::address).toList();
         var serving =
                 hosts.stream().filter(Host::isInService).map(Host::address).toList();
@@ -447,13 +454,13 @@ public final class Nemesis {
         undoAfter(fault, lost, () -> links.forEach(network::reconnect));
     }
 
-    private void degradeNetwork(Fault fault, Host affected, NetworkFaults faults) {
+    private void degradeNetwork(PlannedFault fault, Host affected, NetworkFaults faults) {
         var window = network.addFaults(faults, AffectedLinks.of(fault).links(affected, hosts));
         undoAfter(fault, window::hits, () -> network.removeFaults(window));
     }
 
     /** Counts when the transfer has succeeded. */
-    private void moveLeader(Host to, Fault fault) {
+    private void moveLeader(Host to, PlannedFault fault) {
         var leader = leader();
         var server = leader == null ? null : leader.server();
         if (server == null || leader == to) return;

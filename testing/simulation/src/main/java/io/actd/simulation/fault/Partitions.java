@@ -18,10 +18,10 @@ final class Partitions {
      * @param hosts all hosts, in neighbour order
      * @param serving the hosts that run a member
      */
-    static List<Link> of(Fault fault, long target, List<Long> hosts, List<Long> serving) {
+    static List<Link> of(PlannedFault fault, long target, List<Long> hosts, List<Long> serving) {
         var side = side(fault.argument(), target, hosts);
         return switch (fault.kind()) {
-            case ISOLATE -> links(hosts, (from, to) -> from == target || to == target);
+            case ISOLATE, UNPLUGGED -> links(hosts, (from, to) -> from == target || to == target);
             case ISOLATE_INBOUND -> links(hosts, (from, to) -> to == target);
             case ISOLATE_OUTBOUND -> links(hosts, (from, to) -> from == target);
             case DISCONNECT_PAIR -> {

@@ -2,7 +2,7 @@ package io.actd.simulation.mutation;
 
 import io.actd.simulation.Plan;
 import io.actd.simulation.Simulation;
-import io.actd.simulation.scenario.Scenarios;
+import io.actd.simulation.scenario.TimedScenarios;
 import java.util.function.LongFunction;
 
 /**
@@ -18,7 +18,8 @@ final class MutantRun {
     public static void main(String[] args) {
         int members = Integer.parseInt(args[0]);
         long lastSeed = Long.parseLong(args[2]);
-        LongFunction<Plan> plans = args.length > 3 ? Scenarios.named(args[3])::plan : seed -> Plan.mixed(seed, members);
+        LongFunction<Plan> plans =
+                args.length > 3 ? TimedScenarios.named(args[3])::plan : seed -> Plan.mixed(seed, members);
         for (long seed = Long.parseLong(args[1]); seed <= lastSeed; seed++) {
             var violation = violation(plans.apply(seed));
             if (!violation.isEmpty()) {

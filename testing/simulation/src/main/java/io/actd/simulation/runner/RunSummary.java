@@ -2,7 +2,7 @@ package io.actd.simulation.runner;
 
 import io.actd.simulation.Report;
 import io.actd.simulation.check.CoverageEvent;
-import io.actd.simulation.fault.Fault;
+import io.actd.testkit.fault.Fault;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,19 +1,19 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.Scenario.ALL_LINKS;
-import static io.actd.simulation.scenario.Scenario.RANDOM_HOST;
-import static io.actd.simulation.scenario.Scenario.Requirement.event;
+import static io.actd.simulation.scenario.TimedScenario.ALL_LINKS;
+import static io.actd.simulation.scenario.TimedScenario.RANDOM_HOST;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.event;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
-import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Scenario.Step;
+import io.actd.simulation.scenario.TimedScenario.Step;
+import io.actd.testkit.fault.Fault.Kind;
 
 /** Scenarios in which a member could act on a call that is given up, or on a state that is out of date. */
 final class CallScenarios {
     private CallScenarios() {}
 
-    static void addTo(Scenarios all) {
+    static void addTo(TimedScenarios all) {
         all.add(
                         "abandoned-calls",
                         "clients give up their calls at a member that is cut off or paused, and then returns")

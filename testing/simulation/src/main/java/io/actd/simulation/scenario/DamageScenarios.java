@@ -6,18 +6,18 @@ import static io.actd.simulation.cluster.FileDamage.Kind.MISSING;
 import static io.actd.simulation.cluster.FileDamage.Kind.TRUNCATED;
 import static io.actd.simulation.cluster.FileDamage.Kind.UNREADABLE;
 import static io.actd.simulation.cluster.FileDamage.Kind.ZEROED_RANGE;
-import static io.actd.simulation.scenario.Scenario.LEADER;
-import static io.actd.simulation.scenario.Scenario.NEXT_HOST;
-import static io.actd.simulation.scenario.Scenario.RANDOM_HOST;
-import static io.actd.simulation.scenario.Scenario.Requirement.event;
-import static io.actd.simulation.scenario.Scenario.SECOND_NEXT_HOST;
-import static io.actd.simulation.scenario.Scenario.crashAt;
+import static io.actd.simulation.scenario.TimedScenario.LEADER;
+import static io.actd.simulation.scenario.TimedScenario.NEXT_HOST;
+import static io.actd.simulation.scenario.TimedScenario.RANDOM_HOST;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.event;
+import static io.actd.simulation.scenario.TimedScenario.SECOND_NEXT_HOST;
+import static io.actd.simulation.scenario.TimedScenario.crashAt;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
 import io.actd.simulation.cluster.FileDamage;
-import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Scenario.Step;
+import io.actd.simulation.scenario.TimedScenario.Step;
+import io.actd.testkit.fault.Fault.Kind;
 
 /** Scenarios in which the cluster must repair damaged stores by itself (ADR 25). */
 final class DamageScenarios {
@@ -30,7 +30,7 @@ final class DamageScenarios {
         return new Step(atMillis, Kind.STORE_DAMAGED, host, SCRUB_MILLIS, kind.ordinal());
     }
 
-    static void addTo(Scenarios all) {
+    static void addTo(TimedScenarios all) {
         all.add("scrub", "a value that the start does not read is damaged, and the member crashes during its repair")
                 .durationSeconds(20)
                 .compactsEvery(20_000)

@@ -1,18 +1,18 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.Scenario.LEADER;
-import static io.actd.simulation.scenario.Scenario.NEXT_HOST;
-import static io.actd.simulation.scenario.Scenario.RANDOM_HOST;
-import static io.actd.simulation.scenario.Scenario.Requirement.crash;
-import static io.actd.simulation.scenario.Scenario.Requirement.event;
-import static io.actd.simulation.scenario.Scenario.Requirement.fault;
-import static io.actd.simulation.scenario.Scenario.SECOND_NEXT_HOST;
-import static io.actd.simulation.scenario.Scenario.crashAt;
+import static io.actd.simulation.scenario.TimedScenario.LEADER;
+import static io.actd.simulation.scenario.TimedScenario.NEXT_HOST;
+import static io.actd.simulation.scenario.TimedScenario.RANDOM_HOST;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.crash;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.event;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.fault;
+import static io.actd.simulation.scenario.TimedScenario.SECOND_NEXT_HOST;
+import static io.actd.simulation.scenario.TimedScenario.crashAt;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
-import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Scenario.Step;
+import io.actd.simulation.scenario.TimedScenario.Step;
+import io.actd.testkit.fault.Fault.Kind;
 
 /** Scenarios in which acknowledged writes could be lost, or members could diverge (track record, series D). */
 final class DurabilityScenarios {
@@ -23,7 +23,7 @@ final class DurabilityScenarios {
 
     private DurabilityScenarios() {}
 
-    static void addTo(Scenarios all) {
+    static void addTo(TimedScenarios all) {
         all.add("D1", "killed between the writes of data and applied index, under many puts")
                 .clients(4, Mix.WRITES, 10)
                 .rounds(4_000, crashAt(0, RANDOM_HOST, "backend-before-flush", false))

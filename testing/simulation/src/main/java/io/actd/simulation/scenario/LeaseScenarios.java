@@ -1,21 +1,21 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.Scenario.ALL_LINKS;
-import static io.actd.simulation.scenario.Scenario.LEADER;
-import static io.actd.simulation.scenario.Scenario.RANDOM_HOST;
-import static io.actd.simulation.scenario.Scenario.Requirement.event;
-import static io.actd.simulation.scenario.Scenario.Requirement.fault;
+import static io.actd.simulation.scenario.TimedScenario.ALL_LINKS;
+import static io.actd.simulation.scenario.TimedScenario.LEADER;
+import static io.actd.simulation.scenario.TimedScenario.RANDOM_HOST;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.event;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
-import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Scenario.Step;
+import io.actd.simulation.scenario.TimedScenario.Step;
+import io.actd.testkit.fault.Fault.Kind;
 
 /** Scenarios in which a lease could expire too early or too late (track record, series L). */
 final class LeaseScenarios {
     private LeaseScenarios() {}
 
-    static void addTo(Scenarios all) {
+    static void addTo(TimedScenarios all) {
         all.add("L1", "a leader that was paused, or stalled on its disk, resumes after it was deposed")
                 .leases(8)
                 .rounds(

@@ -6,15 +6,15 @@ import static io.actd.simulation.check.Expectation.members;
 import static io.actd.simulation.check.Expectation.noWrites;
 import static io.actd.simulation.check.Expectation.started;
 import static io.actd.simulation.check.Expectation.writes;
-import static io.actd.simulation.scenario.Scenario.Requirement.event;
-import static io.actd.simulation.scenario.Scenario.Requirement.fault;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.event;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload;
 import io.actd.simulation.cluster.FailureDetector.Lie;
 import io.actd.simulation.fault.ChangeFault;
-import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Scenario.Step;
+import io.actd.simulation.scenario.TimedScenario.Step;
+import io.actd.testkit.fault.Fault.Kind;
 import java.util.stream.IntStream;
 
 /**
@@ -24,14 +24,14 @@ import java.util.stream.IntStream;
 final class ManagedScenarios {
     private ManagedScenarios() {}
 
-    static void addTo(Scenarios all) {
+    static void addTo(TimedScenarios all) {
         addBootstraps(all);
         addUnwantedChanges(all);
         addInterruptedMoves(all);
         addRepairs(all);
     }
 
-    private static void addBootstraps(Scenarios all) {
+    private static void addBootstraps(TimedScenarios all) {
         all.add(
                         "one-survivor",
                         "two of three initial members start with empty disks, and the third is isolated at first")
@@ -52,7 +52,7 @@ final class ManagedScenarios {
                 .requires(fault(Kind.SECOND_CLUSTER));
     }
 
-    private static void addUnwantedChanges(Scenarios all) {
+    private static void addUnwantedChanges(TimedScenarios all) {
         all.add("no-standby", "two of five voters are down, and there is no replica")
                 .members(5)
                 .managed(5, 5, 20)
@@ -90,7 +90,7 @@ final class ManagedScenarios {
                 .requires(event(CoverageEvent.VOTER_DEMOTED));
     }
 
-    private static void addInterruptedMoves(Scenarios all) {
+    private static void addInterruptedMoves(TimedScenarios all) {
         all.add("standby-fails", "a voter dies, and a standby fails after each step of its replacement")
                 .managed(3, 5, 24)
                 .once(inEachChange(ChangeFault.STANDBY_FAILS, 16_000), new Step(8_000, Kind.PROCESS_DIES, 2))
@@ -124,7 +124,7 @@ final class ManagedScenarios {
                 .requires(fault(Kind.ZONE_OFF));
     }
 
-    private static void addRepairs(Scenarios all) {
+    private static void addRepairs(TimedScenarios all) {
         all.add("zone-returns", "a zone fails and returns, and then the zone that had taken its vote fails")
                 .managed(3, 4, 36)
                 .zones("abca")

@@ -1,15 +1,15 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.Scenario.ALL_LINKS;
-import static io.actd.simulation.scenario.Scenario.LEADER;
-import static io.actd.simulation.scenario.Scenario.RANDOM_HOST;
-import static io.actd.simulation.scenario.Scenario.Requirement.event;
-import static io.actd.simulation.scenario.Scenario.Requirement.fault;
+import static io.actd.simulation.scenario.TimedScenario.ALL_LINKS;
+import static io.actd.simulation.scenario.TimedScenario.LEADER;
+import static io.actd.simulation.scenario.TimedScenario.RANDOM_HOST;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.event;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
-import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Scenario.Step;
+import io.actd.simulation.scenario.TimedScenario.Step;
+import io.actd.testkit.fault.Fault.Kind;
 
 /** Scenarios in which members join, leave or lose their disks (track record, series M). */
 final class MemberScenarios {
@@ -19,7 +19,7 @@ final class MemberScenarios {
 
     private MemberScenarios() {}
 
-    static void addTo(Scenarios all) {
+    static void addTo(TimedScenarios all) {
         all.add("M3", "a learner joins while one of three members is isolated")
                 .spares(1)
                 .rounds(

@@ -1,21 +1,21 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.Scenario.ALL_LINKS;
-import static io.actd.simulation.scenario.Scenario.LEADER;
-import static io.actd.simulation.scenario.Scenario.RANDOM_HOST;
-import static io.actd.simulation.scenario.Scenario.Requirement.event;
-import static io.actd.simulation.scenario.Scenario.Requirement.fault;
+import static io.actd.simulation.scenario.TimedScenario.ALL_LINKS;
+import static io.actd.simulation.scenario.TimedScenario.LEADER;
+import static io.actd.simulation.scenario.TimedScenario.RANDOM_HOST;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.event;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
-import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Scenario.Step;
+import io.actd.simulation.scenario.TimedScenario.Step;
+import io.actd.testkit.fault.Fault.Kind;
 
 /** Scenarios in which a linearizable read could return a stale state (track record, series R). */
 final class ReadScenarios {
     private ReadScenarios() {}
 
-    static void addTo(Scenarios all) {
+    static void addTo(TimedScenarios all) {
         all.add("R1", "a paused leader resumes while duplicated requests and late responses are in flight")
                 .clients(5, Mix.READS, 15)
                 .rounds(5_000, new Step(0, Kind.LOSSY, ALL_LINKS, 4_000, 20), new Step(500, Kind.PAUSE, LEADER, 2_500))
@@ -38,10 +38,6 @@ final class ReadScenarios {
                         new Step(0, Kind.SLOW_DISK, 2, 3_000, 300),
                         new Step(500, Kind.KILL, LEADER))
                 .requires(fault(Kind.SLOW_DISK), event(CoverageEvent.LEADER_CHANGED), event(CoverageEvent.READ_SERVED));
-        all.add("slow-leader", "a leader's disk takes seconds for each sync, while those of its peers are fast")
-                .leases(4)
-                .rounds(8_000, new Step(0, Kind.SLOW_DISK, LEADER, 5_000, 4_000))
-                .requires(fault(Kind.SLOW_DISK), event(CoverageEvent.LEADER_CHANGED));
         all.add("slow-disks", "all disks take seconds for each sync, so a leader change would not help")
                 .leases(4)
                 .rounds(

@@ -3,7 +3,7 @@ package io.actd.simulation.scenario;
 import io.actd.simulation.runner.Failure;
 import io.actd.simulation.runner.RunSummary;
 import io.actd.simulation.runner.SimulationRunner;
-import io.actd.simulation.scenario.Scenario.Requirement;
+import io.actd.simulation.scenario.TimedScenario.Requirement;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -13,13 +13,13 @@ import java.util.stream.LongStream;
  *
  * @param bySeed the result of each seed, from seed 1 on
  */
-public record ScenarioResult(Scenario scenario, List<RunSummary> bySeed) {
+public record ScenarioResult(TimedScenario scenario, List<RunSummary> bySeed) {
     public ScenarioResult {
         bySeed = List.copyOf(bySeed);
     }
 
     /** Runs the scenario with the seeds from 1 on, each of them twice. */
-    public static ScenarioResult of(Scenario scenario, int seeds) {
+    public static ScenarioResult of(TimedScenario scenario, int seeds) {
         var bySeed = LongStream.rangeClosed(1, seeds)
                 .mapToObj(seed ->
                         SimulationRunner.run(List.of(scenario.plan(seed)).iterator(), 1, true, failure -> {}))

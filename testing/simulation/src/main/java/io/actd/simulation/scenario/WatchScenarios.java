@@ -1,13 +1,13 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.Scenario.RANDOM_HOST;
-import static io.actd.simulation.scenario.Scenario.Requirement.event;
-import static io.actd.simulation.scenario.Scenario.Requirement.fault;
+import static io.actd.simulation.scenario.TimedScenario.RANDOM_HOST;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.event;
+import static io.actd.simulation.scenario.TimedScenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
-import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Scenario.Step;
+import io.actd.simulation.scenario.TimedScenario.Step;
+import io.actd.testkit.fault.Fault.Kind;
 
 /** Scenarios in which a watch could lose, repeat or invent events (track record, series W). */
 final class WatchScenarios {
@@ -15,7 +15,7 @@ final class WatchScenarios {
 
     private WatchScenarios() {}
 
-    static void addTo(Scenarios all) {
+    static void addTo(TimedScenarios all) {
         all.add("W1", "watches of a member that was isolated and receives a snapshot")
                 .clients(4, Mix.WRITES, 15)
                 .watches(5)

@@ -5,12 +5,12 @@ import io.actd.simulation.Plan;
 import io.actd.simulation.Simulation;
 import io.actd.simulation.WalCorruptionCheck;
 import io.actd.simulation.check.CoverageEvent;
-import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.runner.FailurePrinter;
 import io.actd.simulation.runner.RunSummary;
 import io.actd.simulation.runner.SimulationRunner;
-import io.actd.simulation.scenario.Scenarios;
+import io.actd.simulation.scenario.TimedScenarios;
 import io.actd.testkit.check.ExtensionCounts;
+import io.actd.testkit.fault.Fault.Kind;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -301,6 +301,6 @@ public final class Soak implements Callable<Integer> {
     private Plan plan(long s) {
         if (members != 0) return Plan.mixed(s, members);
         // A random mix of faults seldom interrupts a snapshot transfer.
-        return Math.floorMod(s, 100) == 1 ? Scenarios.named("D22").plan(s) : Plan.of(s);
+        return Math.floorMod(s, 100) == 1 ? TimedScenarios.named("D22").plan(s) : Plan.of(s);
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.simulation.Plan;
 import io.actd.simulation.Simulation;
-import io.actd.simulation.fault.Fault.Kind;
+import io.actd.testkit.fault.Fault.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,14 +25,18 @@ class NemesisTest {
     private static final long LONG = 4_000_000_000L;
     private static final long HOUR = 3_600_000_000_000L;
 
+    /** Outlasts every fault of these tests, and the restart after it. */
+    private static final Duration LOAD = Duration.ofSeconds(13);
+
     /** A plan whose clients never pause for long, so that every fault takes effect. */
     private static final Plan BUSY = LongStream.rangeClosed(1, 1000)
             .mapToObj(seed -> Plan.mixed(seed, 3))
             .filter(plan -> plan.clients().pauseNanos() <= 2_000_000_000L && plan.spares() == 1)
             .findFirst()
-            .orElseThrow();
+            .orElseThrow()
+            .withLoad(LOAD);
 
-    private static Map<Kind, Integer> counted(Fault... faults) {
+    private static Map<Kind, Integer> counted(PlannedFault... faults) {
         var report = Simulation.run(BUSY.withFaults(List.of(faults)));
         assertEquals(List.of(), report.violations());
         return report.faults();
@@ -49,28 +53,28 @@ class NemesisTest {
         assertEquals(names.toList(), Nemesis.FAILPOINTS);
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void crashAtRecoveryFailpoint_waitsForNextStart() {
         var again = Nemesis.FAILPOINTS.indexOf("wal-after-write-again-before-sync");
-        var crash = new Fault(AT, Kind.CRASH_AT_FAILPOINT, 1, 0, 2 * again);
+        var crash = new PlannedFault(AT, Kind.CRASH_AT_FAILPOINT, 1, 0, 2 * again);
         assertEquals(Map.of(), counted(crash));
-        var kill = new Fault(AT + LONG, Kind.KILL, 1, 0, 0);
+        var kill = new PlannedFault(AT + LONG, Kind.KILL, 1, 0, 0);
         assertEquals(Map.of(Kind.KILL, 1, Kind.CRASH_AT_FAILPOINT, 1), counted(crash, kill));
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void crashInFirstStart_hitsOnlyHostsWithEmptyDisk() {
-        var initialMember = new Fault(0, Kind.CRASH_IN_FIRST_START, 1, 0, 12);
+        var initialMember = new PlannedFault(0, Kind.CRASH_IN_FIRST_START, 1, 0, 12);
         assertEquals(Map.of(Kind.CRASH_IN_FIRST_START, 1), counted(initialMember));
-        var later = new Fault(AT, Kind.CRASH_IN_FIRST_START, 1, 0, 12);
+        var later = new PlannedFault(AT, Kind.CRASH_IN_FIRST_START, 1, 0, 12);
         assertEquals(Map.of(), counted(later));
-        var next = new Fault(AT + LONG, Kind.MEMBER_REPLACED, 1, 0, 0);
+        var next = new PlannedFault(AT + LONG, Kind.MEMBER_REPLACED, 1, 0, 0);
         assertEquals(Map.of(Kind.MEMBER_REPLACED, 1, Kind.CRASH_IN_FIRST_START, 1), counted(later, next));
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void clusterOfOne_growsToFive() {
         var plan = LongStream.rangeClosed(1, 100)
@@ -87,47 +91,48 @@ class NemesisTest {
         assertEquals(Map.of(Kind.MEMBER_JOINS, 4), report.faults());
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void diskErrors_countOnceMemberExits() {
-        assertEquals(Map.of(Kind.DISK_ERRORS, 1), counted(new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 512)));
-        assertEquals(Map.of(), counted(new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 0)));
+        assertEquals(Map.of(Kind.DISK_ERRORS, 1), counted(new PlannedFault(AT, Kind.DISK_ERRORS, 1, LONG, 512)));
+        assertEquals(Map.of(), counted(new PlannedFault(AT, Kind.DISK_ERRORS, 1, LONG, 0)));
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void fullDisk_countsOnceWriteFails() {
-        assertEquals(Map.of(Kind.DISK_FULL, 1), counted(new Fault(AT, Kind.DISK_FULL, 1, LONG, 1)));
-        assertEquals(Map.of(), counted(new Fault(AT, Kind.DISK_FULL, 1, LONG, 1 << 30)));
+        assertEquals(Map.of(Kind.DISK_FULL, 1), counted(new PlannedFault(AT, Kind.DISK_FULL, 1, LONG, 1)));
+        assertEquals(Map.of(), counted(new PlannedFault(AT, Kind.DISK_FULL, 1, LONG, 1 << 30)));
     }
 
     /** Tests all four cases: killed or power lost, member replaced or files restored. */
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void flippedBit_countsOnceStartFailsAndIsRepaired() {
         int rejectedStarts = 0;
         for (int variant = 0; variant < 4; variant++) {
             rejectedStarts +=
-                    counted(new Fault(AT, Kind.FLIPPED_BIT, 1, 0, variant)).getOrDefault(Kind.FLIPPED_BIT, 0);
+                    counted(new PlannedFault(AT, Kind.FLIPPED_BIT, 1, 0, variant)).getOrDefault(Kind.FLIPPED_BIT, 0);
         }
         assertTrue(rejectedStarts >= 2, "a bit may do no harm: " + rejectedStarts);
     }
 
     /** A single member cannot be replaced, so its files are restored. */
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void flippedBitOfOnlyMember_isRepaired() {
-        var flip = new Fault(AT, Kind.FLIPPED_BIT, 0, 0, 0);
+        var flip = new PlannedFault(AT, Kind.FLIPPED_BIT, 0, 0, 0);
         int rejectedStarts = 0;
         for (int seed = 1; seed <= 8; seed++) {
-            var report = Simulation.run(Plan.mixed(seed, 1).withFaults(List.of(flip)));
+            var report =
+                    Simulation.run(Plan.mixed(seed, 1).withFaults(List.of(flip)).withLoad(LOAD));
             assertEquals(List.of(), report.violations());
             rejectedStarts += report.faults().getOrDefault(Kind.FLIPPED_BIT, 0);
         }
         assertTrue(rejectedStarts >= 2, "a bit may do no harm: " + rejectedStarts);
     }
 
-    private static Map<Kind, Integer> countedMinorityFaults(Fault... minority) {
+    private static Map<Kind, Integer> countedMinorityFaults(PlannedFault... minority) {
         var plan = BUSY.withFaults(List.of()).withMinority(List.of(minority));
         var report = Simulation.run(plan);
         assertEquals(List.of(), report.violations());
@@ -135,14 +140,14 @@ class NemesisTest {
         return report.faults();
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void minorityFaults_lastThroughMajorityCheckAndSpareMajority() {
-        var offs = IntStream.range(0, 3).mapToObj(host -> new Fault(0, Kind.OFF, host, HOUR, 0));
-        assertEquals(Map.of(Kind.OFF, 1), countedMinorityFaults(offs.toArray(Fault[]::new)));
+        var offs = IntStream.range(0, 3).mapToObj(host -> new PlannedFault(0, Kind.OFF, host, HOUR, 0));
+        assertEquals(Map.of(Kind.OFF, 1), countedMinorityFaults(offs.toArray(PlannedFault[]::new)));
         assertEquals(
                 Map.of(Kind.DROP_CLIENT_CALLS, 1),
-                countedMinorityFaults(new Fault(0, Kind.DROP_CLIENT_CALLS, Fault.LEADER, HOUR, 0)));
+                countedMinorityFaults(new PlannedFault(0, Kind.DROP_CLIENT_CALLS, PlannedFault.LEADER, HOUR, 0)));
     }
 
     @Test
@@ -155,7 +160,7 @@ class NemesisTest {
         assertTrue(drawn.stream().allMatch(faults -> faults.size() <= 2));
         assertEquals(
                 10,
-                drawn.stream().flatMap(List::stream).map(Fault::kind).distinct().count());
+                drawn.stream().flatMap(List::stream).map(PlannedFault::kind).distinct().count());
         assertEquals(List.of(), FaultGenerator.ofMinority(new SplittableRandom(1), 2, Duration.ZERO));
     }
 }

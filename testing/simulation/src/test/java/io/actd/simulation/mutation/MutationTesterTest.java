@@ -48,7 +48,7 @@ class MutationTesterTest {
     }
 
     /** Tests that the simulation can find a bug at all. */
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void quickMutant_isCaught() throws Exception {
         var name = "raft-two-votes-a-term";

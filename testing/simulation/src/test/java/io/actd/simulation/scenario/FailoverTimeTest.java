@@ -1,13 +1,14 @@
 package io.actd.simulation.scenario;
 
+import static io.actd.simulation.scenario.TimedScenario.LEADER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.simulation.Report;
 import io.actd.simulation.Simulation;
 import io.actd.simulation.client.Workload.Mix;
-import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Scenario.Step;
+import io.actd.simulation.scenario.TimedScenario.Step;
+import io.actd.testkit.fault.Fault.Kind;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -34,14 +35,14 @@ class FailoverTimeTest {
         "MOVE_LEADER, 1000"
     })
     void leaderFails_putsSucceedAgainWithinTheLimit(Kind kind, long limitMillis) {
-        var scenario = new Scenario("failover", kind.name())
+        var scenario = new TimedScenario("failover", kind.name())
                 .durationSeconds(9)
                 .clients(12, Mix.WRITES, 200)
                 .pauses(1)
                 .leases(0)
                 .watches(1);
         if (kind == Kind.MOVE_LEADER) scenario.once(new Step(4_000, kind, 0), new Step(6_000, kind, 1));
-        else scenario.once(new Step(4_000, kind, Scenario.LEADER, 5_000, kind == Kind.SLOW_DISK ? SYNC_MILLIS : 0));
+        else scenario.once(new Step(4_000, kind, LEADER, 5_000, kind == Kind.SLOW_DISK ? SYNC_MILLIS : 0));
 
         var reports = LongStream.rangeClosed(1, 3)
                 .mapToObj(scenario::plan)

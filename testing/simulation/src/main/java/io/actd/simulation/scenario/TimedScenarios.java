@@ -1,19 +1,20 @@
 package io.actd.simulation.scenario;
 
-import io.actd.simulation.fault.Fault.Kind;
+import io.actd.simulation.scenario.TimedScenario.Requirement;
+import io.actd.testkit.fault.Fault.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 
-/** The catalogue of scenarios. */
-public final class Scenarios {
-    private final List<Scenario> all = new ArrayList<>();
+/** The catalogue of timed scenarios. */
+public final class TimedScenarios {
+    private final List<TimedScenario> all = new ArrayList<>();
 
-    private Scenarios() {}
+    private TimedScenarios() {}
 
     /** All scenarios, in the order of the track record. */
-    public static List<Scenario> all() {
-        var scenarios = new Scenarios();
+    public static List<TimedScenario> all() {
+        var scenarios = new TimedScenarios();
         DurabilityScenarios.addTo(scenarios);
         DamageScenarios.addTo(scenarios);
         ReadScenarios.addTo(scenarios);
@@ -30,13 +31,13 @@ public final class Scenarios {
     }
 
     /** Adds a scenario with the defaults, for the caller to configure. */
-    Scenario add(String name, String description) {
-        all.add(new Scenario(name, description));
+    TimedScenario add(String name, String description) {
+        all.add(new TimedScenario(name, description));
         return all.getLast();
     }
 
     private void addLeaderFault(String name, String description, Kind kind) {
-        add(name, description).durationSeconds(10).lastingLeaderFault(kind).requires(Scenario.Requirement.fault(kind));
+        add(name, description).durationSeconds(10).lastingLeaderFault(kind).requires(Requirement.fault(kind));
     }
 
     /** The names of all scenarios. */
@@ -49,7 +50,7 @@ public final class Scenarios {
      *
      * @throws NoSuchElementException if there is no scenario with that name
      */
-    public static Scenario named(String name) {
+    public static TimedScenario named(String name) {
         return all().stream()
                 .filter(scenario -> scenario.name.equals(name))
                 .findFirst()

@@ -7,10 +7,11 @@ import io.actd.simulation.Plan;
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.check.Expectation;
 import io.actd.simulation.client.Workload;
-import io.actd.simulation.fault.Fault;
-import io.actd.simulation.fault.Fault.Kind;
 import io.actd.simulation.fault.Nemesis;
+import io.actd.simulation.fault.PlannedFault;
 import io.actd.simulation.runner.RunSummary;
+import io.actd.testkit.fault.Fault;
+import io.actd.testkit.fault.Fault.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,15 +20,16 @@ import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
 /**
- * A situation that is simulated with many seeds, which vary all times. The default is 40 seconds with three members,
- * three busy KV clients, two lease clients, three watch streams and no faults.
+ * A situation that only the simulation can produce, because its faults overlap and are timed to the millisecond. Each
+ * seed varies all times. The default is 40 seconds with three members, three busy KV clients, two lease clients, three
+ * watch streams and no faults.
  */
-public final class Scenario {
+public final class TimedScenario {
     /** The target of a step whose network fault affects all links. */
     static final int ALL_LINKS = 0;
 
     /** The target of a step: the leader at that time. */
-    static final int LEADER = Fault.LEADER;
+    static final int LEADER = PlannedFault.LEADER;
 
     /** The target of a step: a random host, the same in all steps of a round. */
     static final int RANDOM_HOST = -2;
@@ -38,6 +40,7 @@ public final class Scenario {
     static final int SECOND_NEXT_HOST = -4;
 
     private static final long MILLI = 1_000_000;
+    private static final long MIN_LOAD_MILLIS = 8_000;
     private static final Duration UNTIL_HEALED = Duration.ofHours(1);
 
     /**
@@ -46,7 +49,7 @@ public final class Scenario {
      * @param atMillis the time after the start of the round
      * @param host the index of the target host, or one of the constants above
      * @param durationMillis how long the fault lasts
-     * @param argument as {@link Fault#argument}
+     * @param argument as {@link PlannedFault#argument}
      */
     record Step(int atMillis, Kind kind, int host, int durationMillis, int argument) {
         Step(int atMillis, Kind kind, int host) {
@@ -88,8 +91,8 @@ public final class Scenario {
     final List<Requirement> requirements = new ArrayList<>();
 
     private final List<Rounds> rounds = new ArrayList<>();
-    private final List<Fault> minority = new ArrayList<>();
-    private final List<Fault> fixed = new ArrayList<>();
+    private final List<PlannedFault> minority = new ArrayList<>();
+    private final List<PlannedFault> fixed = new ArrayList<>();
     private final List<Expectation> expectations = new ArrayList<>();
     private final MembershipSettings.Builder membership =
             MembershipSettings.newBuilder().setVoterGraceMillis(3_000).setReplicaGraceMillis(15_000);
@@ -108,7 +111,7 @@ public final class Scenario {
     private long snapshotCount = 10_000;
     private long catchupEntries = 5_000;
 
-    Scenario(String name, String description) {
+    TimedScenario(String name, String description) {
         this.name = name;
         this.description = description;
     }
@@ -118,18 +121,18 @@ public final class Scenario {
         requirements.addAll(List.of(events));
     }
 
-    Scenario members(int count) {
+    TimedScenario members(int count) {
         members = count;
         return this;
     }
 
-    Scenario spares(int count) {
+    TimedScenario spares(int count) {
         spares = count;
         return this;
     }
 
     /** Makes the membership managed, with a light load, and grace periods of 3 s for voters and 15 s for replicas. */
-    Scenario managed(int voters, int processes, int durationSeconds) {
+    TimedScenario managed(int voters, int processes, int durationSeconds) {
         membership.setVoters(voters);
         return spares(processes - members)
                 .durationSeconds(durationSeconds)
@@ -138,38 +141,38 @@ public final class Scenario {
     }
 
     /** Sets the zones, with one letter for each host. */
-    Scenario zones(String letters) {
+    TimedScenario zones(String letters) {
         zones = letters;
         return this;
     }
 
-    Scenario replicaGrace(int millis) {
+    TimedScenario replicaGrace(int millis) {
         membership.setReplicaGraceMillis(millis);
         return this;
     }
 
     /** Sets what must hold in every run with managed membership. */
-    Scenario expects(Expectation... all) {
+    TimedScenario expects(Expectation... all) {
         expectations.addAll(List.of(all));
         return this;
     }
 
     /** Takes these steps once, at exactly their times. */
-    Scenario once(Step... steps) {
+    TimedScenario once(Step... steps) {
         for (var step : steps) {
-            fixed.add(new Fault(
+            fixed.add(new PlannedFault(
                     step.atMillis() * MILLI, step.kind(), step.host(), step.durationMillis() * MILLI, step.argument()));
         }
         return this;
     }
 
-    Scenario durationSeconds(int duration) {
+    TimedScenario durationSeconds(int duration) {
         seconds = duration;
         return this;
     }
 
     /** Sets the number of KV clients, their requests, and the maximum time between two requests. */
-    Scenario clients(int count, Workload.Mix requestMix, int maxThinkMillis) {
+    TimedScenario clients(int count, Workload.Mix requestMix, int maxThinkMillis) {
         kvClients = count;
         mix = requestMix;
         thinkMillis = maxThinkMillis;
@@ -177,34 +180,34 @@ public final class Scenario {
     }
 
     /** Sets the maximum pause of KV clients after a burst of at most twenty requests. */
-    Scenario pauses(int millis) {
+    TimedScenario pauses(int millis) {
         pauseMillis = millis;
         return this;
     }
 
-    Scenario leases(int count) {
+    TimedScenario leases(int count) {
         leases = count;
         return this;
     }
 
-    Scenario watches(int count) {
+    TimedScenario watches(int count) {
         watches = count;
         return this;
     }
 
-    Scenario compactsEvery(int millis) {
+    TimedScenario compactsEvery(int millis) {
         compactEveryMillis = millis;
         return this;
     }
 
     /** Sets the maximum scheduling delay of threads, which slows down history reads and responses. */
-    Scenario schedulingDelay(int millis) {
+    TimedScenario schedulingDelay(int millis) {
         schedulingDelayMillis = millis;
         return this;
     }
 
     /** Keeps so few log entries that a briefly disconnected member needs a snapshot. */
-    Scenario shortLog() {
+    TimedScenario shortLog() {
         snapshotCount = 20;
         catchupEntries = 5;
         return this;
@@ -218,18 +221,18 @@ public final class Scenario {
     }
 
     /** Repeats these steps in rounds, at intervals of 0.5 to 1.5 times {@code everyMillis}. */
-    Scenario rounds(int everyMillis, Step... steps) {
+    TimedScenario rounds(int everyMillis, Step... steps) {
         rounds.add(new Rounds(everyMillis, List.of(steps)));
         return this;
     }
 
     /** Gives the leader this fault at the end of the load. It lasts while the other members must serve clients. */
-    Scenario lastingLeaderFault(Kind kind) {
-        minority.add(new Fault(seconds * 1_000L * MILLI, kind, LEADER, UNTIL_HEALED.toNanos(), 0));
+    TimedScenario lastingLeaderFault(Kind kind) {
+        minority.add(new PlannedFault(seconds * 1_000L * MILLI, kind, LEADER, UNTIL_HEALED.toNanos(), 0));
         return this;
     }
 
-    private void draw(Rounds series, SplittableRandom random, List<Fault> faults) {
+    private void draw(Rounds series, SplittableRandom random, List<PlannedFault> faults) {
         int every = series.everyMillis();
         for (long round = jitter(every, random); round < seconds * 1_000L; round += jitter(every, random)) {
             int victim = random.nextInt(members);
@@ -237,7 +240,7 @@ public final class Scenario {
                 int host = step.host() >= LEADER ? step.host() : (victim + RANDOM_HOST - step.host()) % members;
                 long at = round + jitter(step.atMillis(), random);
                 long duration = jitter(step.durationMillis(), random);
-                faults.add(new Fault(at * MILLI, step.kind(), host, duration * MILLI, step.argument()));
+                faults.add(new PlannedFault(at * MILLI, step.kind(), host, duration * MILLI, step.argument()));
             }
         }
     }
@@ -247,12 +250,24 @@ public final class Scenario {
         return mean / 2 + random.nextLong(mean + 1);
     }
 
+    /**
+     * Returns how long the load must last to include about two of the rarest rounds. Steps at fixed times need the
+     * whole duration.
+     */
+    Duration shortLoad() {
+        var whole = Duration.ofSeconds(seconds);
+        if (!fixed.isEmpty() || !minority.isEmpty()) return whole;
+        int longestMillis = rounds.stream().mapToInt(Rounds::everyMillis).max().orElse(0);
+        var twoRounds = Duration.ofMillis(Math.max(MIN_LOAD_MILLIS, 2L * longestMillis));
+        return twoRounds.compareTo(whole) < 0 ? twoRounds : whole;
+    }
+
     /** The plan of this scenario for one seed. */
     public Plan plan(long seed) {
         var random = new SplittableRandom(seed ^ name.hashCode());
         var faults = new ArrayList<>(fixed);
         for (var series : rounds) draw(series, random, faults);
-        faults.sort(Comparator.comparingLong(Fault::atNanos));
+        faults.sort(Comparator.comparingLong(PlannedFault::atNanos));
         var clients = new Plan.Clients(
                 kvClients,
                 mix,
@@ -277,6 +292,7 @@ public final class Scenario {
                 faults,
                 membership.hasVoters()
                         ? new ManagedPlan(membership.build(), zones, members + spares, expectations)
-                        : null);
+                        : null,
+                null);
     }
 }
