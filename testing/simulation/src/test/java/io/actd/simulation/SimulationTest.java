@@ -90,10 +90,12 @@ class SimulationTest {
                     9230,
                     3)); // a bug of the simulation: a call still in flight at the end was missing from the history
 
+    /** The small size runs only the last seeds, because other tests cover the bugs of the earlier ones. */
     @Tag("slow")
     @Test
     void regressionSeeds_violateNoInvariant() {
-        assertNoneFailed(run(REGRESSIONS.iterator(), false));
+        var plans = REGRESSIONS.reversed().subList(0, TestSize.of(8, REGRESSIONS.size()));
+        assertNoneFailed(run(plans.iterator(), false));
     }
 
     /** Seeds 1 and 2 have three members, seed 3 has one, and seed 7 has managed membership. */
