@@ -3,14 +3,20 @@ package io.actd.multijvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.protobuf.ByteString;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.SharedCluster;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.testkit.Ports;
 import io.grpc.StatusRuntimeException;
@@ -20,17 +26,29 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A disk is lost, corrupted, copied or rolled back, and the member is restarted with its unchanged command line
- * (docs/operations/lost-disks.md). etcd loses acknowledged writes in the first two tests.
+ * (docs/operations/lost-disks.md). etcd loses acknowledged writes in some of these situations.
+ *
+ * <p>The tests share a cluster, and their order lets each damage the disk of an initial member, which has not been
+ * replaced yet.
  */
-@Tag("rotating")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class LostDiskIT {
     private static final String WAITING = "waiting for other members";
+    private static final ByteString FIRST_KEY = EtcdClient.bytes("acked");
+    private static final ByteString END_OF_KEYS = EtcdClient.bytes("ackee");
+
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster(owner -> Members.start(owner, 3));
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -44,13 +62,46 @@ class LostDiskIT {
     void threeMembers() {
         Assumptions.assumeTrue(
                 ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd loses acknowledged writes here");
-        cluster = Members.start(servers, 3);
+        cluster = SHARED.members();
         m1 = cluster.member(0);
         m2 = cluster.member(1);
         m3 = cluster.member(2);
+        cluster.members().forEach(LostDiskIT::awaitThreeVoters);
+        m1.callUntilDone(
+                KVGrpc.getDeleteRangeMethod(),
+                DeleteRangeRequest.newBuilder()
+                        .setKey(FIRST_KEY)
+                        .setRangeEnd(END_OF_KEYS)
+                        .build());
+        cluster.awaitEqualHashes();
+    }
+
+    /** A member that an earlier test has replaced is a learner at first. */
+    private static void awaitThreeVoters(ServerProcess member) {
+        var request = MemberListRequest.newBuilder().setLinearizable(true).build();
+        Await.pollSlowly("three voters at " + member, () -> member.tryCall(ClusterGrpc.getMemberListMethod(), request)
+                .filter(list -> list.getMembersCount() == 3)
+                .filter(list -> list.getMembersList().stream().noneMatch(Member::getIsLearner)));
     }
 
     @Test
+    @Order(1)
+    void diskCopyStartedBesideOriginal_isRejected() throws IOException {
+        put(m1, 10);
+        m3.kill9();
+        Path copied = copyOfDisk(m3);
+        m3.relaunch();
+        assertCaughtUp(m3, 10);
+        int[] ports = Ports.free(2);
+        ServerProcess copy = servers.launch(m3.config().with(copied, ports[0], ports[1]));
+        assertEquals(1, copy.awaitExit(), () -> copy.log().tail(20));
+        copy.log().await("is a copy of its data", Await.TIMEOUT);
+        put(m1, 20);
+        cluster.awaitEqualHashes();
+    }
+
+    @Test
+    @Order(2)
     void diskLostWhileAnotherIsDown_noAcknowledgedWriteIsLost() {
         m2.kill9();
         put(m1, 50);
@@ -71,6 +122,43 @@ class LostDiskIT {
     }
 
     @Test
+    @Order(3)
+    void diskRolledBack_isReplaced() throws IOException {
+        put(m1, 10);
+        m2.kill9();
+        Path image = copyOfDisk(m2);
+        m2.restart();
+        put(m1, 100);
+        cluster.awaitEqualHashes();
+
+        m2.kill9();
+        restoreImage(image, m2);
+        m2.relaunch();
+        assertCaughtUp(m2, 100);
+        m2.log().await("rolled back to an earlier state", Await.TIMEOUT);
+    }
+
+    /** A volume is missing at the start of its member and is attached again later. */
+    @Test
+    @Order(4)
+    void oldDiskComesBackAfterItWasReplaced_isReplacedItself() throws IOException {
+        put(m3, 10);
+        m1.kill9();
+        Path volume = copyOfDisk(m1);
+        loseDisk(m1);
+        m1.relaunch();
+        assertCaughtUp(m1, 10);
+        put(m3, 100);
+
+        m1.kill9();
+        restoreImage(volume, m1);
+        m1.relaunch();
+        assertCaughtUp(m1, 100);
+        SHARED.discard(); // no initial member is left
+    }
+
+    @Test
+    @Order(5)
     void twoOfThreeDisksLost_noSecondClusterBootstraps() {
         put(m1, 100);
         // A physical compaction flushes the store. Only then does the disk of m1 show that the last Put is committed.
@@ -95,54 +183,7 @@ class LostDiskIT {
         ServerProcess alone = servers.launch(m1.config().with("--force-new-cluster"));
         alone.awaitReady();
         assertEquals(100, count(alone));
-    }
-
-    @Test
-    void diskRolledBack_isReplaced() throws IOException {
-        put(m1, 10);
-        m3.kill9();
-        Path image = copyOfDisk(m3);
-        m3.restart();
-        put(m1, 100);
-        cluster.awaitEqualHashes();
-
-        m3.kill9();
-        restoreImage(image, m3);
-        m3.relaunch();
-        assertCaughtUp(m3, 100);
-        m3.log().await("rolled back to an earlier state", Await.TIMEOUT);
-    }
-
-    /** A volume is missing at the start of its member and is attached again later. */
-    @Test
-    void oldDiskComesBackAfterItWasReplaced_isReplacedItself() throws IOException {
-        put(m1, 10);
-        m3.kill9();
-        Path volume = copyOfDisk(m3);
-        loseDisk(m3);
-        m3.relaunch();
-        assertCaughtUp(m3, 10);
-        put(m1, 100);
-
-        m3.kill9();
-        restoreImage(volume, m3);
-        m3.relaunch();
-        assertCaughtUp(m3, 100);
-    }
-
-    @Test
-    void diskCopyStartedBesideOriginal_isRejected() throws IOException {
-        put(m1, 10);
-        m3.kill9();
-        Path copied = copyOfDisk(m3);
-        m3.relaunch();
-        assertCaughtUp(m3, 10);
-        int[] ports = Ports.free(2);
-        ServerProcess copy = servers.launch(m3.config().with(copied, ports[0], ports[1]));
-        assertEquals(1, copy.awaitExit(), () -> copy.log().tail(20));
-        copy.log().await("is a copy of its data", Await.TIMEOUT);
-        put(m1, 20);
-        cluster.awaitEqualHashes();
+        SHARED.discard();
     }
 
     private Path copyOfDisk(ServerProcess member) throws IOException {
@@ -196,8 +237,8 @@ class LostDiskIT {
 
     private static long count(ServerProcess member) {
         RangeRequest all = RangeRequest.newBuilder()
-                .setKey(EtcdClient.bytes("acked"))
-                .setRangeEnd(EtcdClient.bytes("ackee"))
+                .setKey(FIRST_KEY)
+                .setRangeEnd(END_OF_KEYS)
                 .setCountOnly(true)
                 .build();
         try (EtcdClient client = member.connect()) {
