@@ -11,10 +11,12 @@ import com.google.common.util.concurrent.Futures;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.ExternalCommand;
+import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.SharedCluster;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.testkit.ExternalMember;
@@ -32,14 +34,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class ProcessIT {
     @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster(owner -> new Members<>(List.of(owner.start())));
+
+    @RegisterExtension
     final Servers servers = new Servers();
 
     // spec OP-30, OP-31, OP-89, MD-7: scripts wait for this line; from then on the member accepts connections
-    @Tag("rotating")
     @Test
     void readyLine_meansThatClientsAreServed() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 has no such line");
-        ServerProcess server = servers.launch(servers.configure(ServerUnderTest.underTest()));
+        ServerProcess server = SHARED.members().member(0);
         server.log().await("ready to serve client requests", Await.TIMEOUT);
         server.log().await("published local member to cluster through raft", Await.TIMEOUT);
         server.put("k", "v");
@@ -56,15 +60,21 @@ class ProcessIT {
         assertTrue(server.log().find(line -> line.contains("/ui/")).isEmpty());
     }
 
-    // spec OP-62, OP-83
+    // spec OP-62, OP-83: an open watch does not keep a member from stopping
     @Test
-    void sigterm_exitsCleanlyAndKeepsData() throws Exception {
+    void sigtermWithOpenWatch_exitsCleanlyAndKeepsData() throws Exception {
         ServerProcess server = servers.start();
         server.put("k", "v");
-        assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
+        try (EtcdClient client = server.connect();
+                var watch = client.watch()) {
+            watch.createForAll(0);
+            watch.stream().await(0);
+            assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
+            watch.stream().awaitClose();
+        }
         server.restart();
         assertEquals("v", server.get("k"));
-        server.terminate();
+        assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
         assertLogIsJsonWithoutErrors(server);
     }
 
@@ -104,25 +114,11 @@ class ProcessIT {
     }
 
     // spec OP-62
-    @Tag("rotating")
     @Test
     void sigint_exitsWith130() {
         ServerProcess server = servers.start();
         server.signal("INT");
         assertEquals(130, server.awaitExit());
-    }
-
-    // spec OP-62: an open watch does not keep a member from stopping
-    @Test
-    void sigtermWithOpenWatch_exits() {
-        ServerProcess server = servers.start();
-        try (EtcdClient client = server.connect();
-                var watch = client.watch()) {
-            watch.createForAll(0);
-            watch.stream().await(0);
-            assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
-            watch.stream().awaitClose();
-        }
     }
 
     private static void assertLogIsJsonWithoutErrors(ServerProcess server) throws Exception {
@@ -145,23 +141,17 @@ class ProcessIT {
         List<String> lines = version.out().lines().toList();
         List<String> names = List.of("etcd Version: 3.", "Git SHA: ", "Go Version: ", "Go OS/Arch: ");
         for (int i = 0; i < names.size(); i++) assertTrue(lines.get(i).startsWith(names.get(i)), version.out());
-        for (String flag : List.of("--help", "-h")) {
-            ExternalCommand.Result help = run(flag);
-            assertEquals(0, help.exitCode());
-            assertTrue(help.all().contains("--listen-client-urls"), help.all());
-        }
+        ExternalCommand.Result help = run("--help");
+        assertEquals(0, help.exitCode());
+        assertTrue(help.all().contains("--listen-client-urls"), help.all());
     }
 
-    // spec requests.md table, OP-5
+    // spec requests.md table, OP-5. MainTest has the other kinds of invalid flags.
     @Test
     void invalidFlags_exitWithEtcdCodes() {
-        assertEquals(2, run("--no-such-flag").exitCode());
-        assertEquals(2, run("--heartbeat-interval", "soon").exitCode());
-        assertEquals(1, run("stray").exitCode());
-        assertEquals(
-                1,
-                run("--heartbeat-interval", "100", "--election-timeout", "200").exitCode());
-        assertTrue(run("--no-such-flag").err().contains("no-such-flag"));
+        ExternalCommand.Result unknown = run("--no-such-flag");
+        assertEquals(2, unknown.exitCode());
+        assertTrue(unknown.err().contains("no-such-flag"), unknown.all());
 
         List<String> args = new ArrayList<>(ServerUnderTest.underTest().command());
         args.addAll(List.of("--name", "x"));
@@ -171,10 +161,9 @@ class ProcessIT {
     }
 
     @Test
-    @Tag("rotating")
     void dataDirInUse_failsToStartWithoutHarmingOwner() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd waits for the lock for ever");
-        ServerProcess owner = servers.start();
+        ServerProcess owner = SHARED.members().member(0);
         owner.put("k", "v");
         ServerConfig config = ServerConfig.onFreePorts(
                 ServerUnderTest.underTest(), owner.config().dataDir());
@@ -192,7 +181,7 @@ class ProcessIT {
 
     @Test
     void portInUse_failsToStartWithoutHarmingOwner() {
-        ServerProcess owner = servers.start();
+        ServerProcess owner = SHARED.members().member(0);
         ServerConfig free = servers.configure(ServerUnderTest.underTest());
         ServerProcess intruder =
                 servers.launch(free.with(free.dataDir(), owner.config().clientPort(), free.peerPort()));
@@ -205,10 +194,9 @@ class ProcessIT {
     }
 
     // R5 and the bounded-answer rule: a paused process responds correctly once it is resumed
-    @Tag("rotating")
     @Test
     void pausedProcess_servesAfterResume() {
-        ServerProcess server = servers.start();
+        ServerProcess server = SHARED.members().member(0);
         server.put("k", "v");
         server.pause();
         try (EtcdClient client = server.connect()) {

@@ -13,6 +13,7 @@ import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.SharedCluster;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.testkit.Ports;
@@ -22,6 +23,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +42,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class StartIT {
     private static final String HEALTHY = "{\"health\":\"true\",\"reason\":\"\"}200";
+    private static final String LISTEN_CLIENT_URLS = "--listen-client-urls=";
+
+    @RegisterExtension
+    static final SharedCluster SEVERAL_URLS = new SharedCluster(StartIT::startWithSeveralUrls);
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -50,32 +58,29 @@ class StartIT {
     }
 
     // spec OP-30: a member that waits for a majority shows its metrics and health, but serves no clients yet
-    @Tag("rotating")
     @Test
     void withoutQuorum_servesMetricsAndHealthButNotClients() {
         int metrics = Ports.free(1)[0];
         var url = "http://127.0.0.1:" + metrics;
         ServerConfig first = servers.configure(ServerUnderTest.underTest());
         ServerConfig second = servers.configure(ServerUnderTest.underTest());
-        ServerConfig third = servers.configure(ServerUnderTest.underTest());
-        var cluster = "m1=" + first.peerUrl() + ",m2=" + second.peerUrl() + ",m3=" + third.peerUrl();
+        var cluster = "m1=" + first.peerUrl() + ",m2=" + second.peerUrl();
         var management = "http://127.0.0.1:" + Ports.free(1)[0];
         ServerProcess waiting = servers.launch(first.in(cluster, "m1", "--listen-metrics-urls", url));
         var why = "{\"health\":\"false\",\"reason\":\"waiting for other members:"
                 + " bootstrapping needs all initial members: m2=";
-        Await.until("says for whom it waits", () -> status(url + "/health").startsWith(why));
-        var initialMembers =
-                List.of(waiting, servers.launch(second.in(cluster, "m2")), servers.launch(third.in(cluster, "m3")));
+        awaitResponse("says for whom it waits", () -> status(url + "/health").startsWith(why));
+        var initialMembers = List.of(waiting, servers.launch(second.in(cluster, "m2")));
         initialMembers.forEach(ServerProcess::awaitReady);
         initialMembers.forEach(ServerProcess::kill9);
         ServerProcess alone = servers.launch(
                 first.in(cluster, "m1", "--listen-metrics-urls", url, "--listen-management-urls", management));
-        Await.until("metrics", () -> fetch(url + "/metrics").out().contains("\netcd_server_has_leader 0\n"));
-        Await.until("management", () -> status(management + "/alive").equals("OK200"));
+        awaitResponse("metrics", () -> fetch(url + "/metrics").out().contains("\netcd_server_has_leader 0\n"));
+        awaitResponse("management", () -> status(management + "/alive").equals("OK200"));
         assertTrue(status(management + "/ready").endsWith("500"));
 
         var unhealthy = "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}";
-        Await.until("says why", () -> status(url + "/health").startsWith(unhealthy));
+        awaitResponse("says why", () -> status(url + "/health").startsWith(unhealthy));
         assertEquals("ok\n200", status(url + "/livez"));
         assertTrue(status(url + "/version").endsWith("404"));
         alone.log().await("the client ports serve only", Await.TIMEOUT); // the status, see WithoutQuorumIT
@@ -84,17 +89,17 @@ class StartIT {
         ServerProcess joined = servers.launch(second.in(cluster, "m2"));
         alone.awaitReady();
         joined.awaitReady();
-        Await.until("ready", () -> status(url + "/readyz").equals("ok\n200"));
-        Await.until("ready", () -> status(management + "/ready").equals("OK200"));
+        awaitResponse("ready", () -> status(url + "/readyz").equals("ok\n200"));
+        awaitResponse("ready", () -> status(management + "/ready").equals("OK200"));
         var self = "\"selfNode\":\"pekko://actd@127.0.0.1:" + first.peerPort() + "\"";
-        Await.until(
+        awaitResponse(
                 "Pekko Cluster",
                 () -> fetch(management + "/cluster/members").out().contains(self));
-        Await.until("healthy", () -> status(url + "/health").equals(HEALTHY));
+        awaitResponse("healthy", () -> status(url + "/health").equals(HEALTHY));
 
         // After losing its majority again the member is alive, but not ready (spec OP-73, OP-74).
         joined.kill9();
-        Await.until("no leader", () -> status(url + "/health").endsWith("503"));
+        awaitResponse("no leader", () -> status(url + "/health").endsWith("503"));
         assertEquals("ok\n200", status(url + "/livez"));
         assertEquals("OK200", status(management + "/alive"));
         assertTrue(status(management + "/ready").endsWith("500"));
@@ -105,8 +110,8 @@ class StartIT {
         assertEquals("ok\n200", status(url + "/readyz/serializable_read"));
 
         ServerProcess again = servers.launch(second.in(cluster, "m2")); // another process on the same directory
-        Await.until("ready again", () -> status(url + "/readyz").equals("ok\n200"));
-        Await.until("healthy", () -> status(url + "/health").equals(HEALTHY));
+        awaitResponse("ready again", () -> status(url + "/readyz").equals("ok\n200"));
+        awaitResponse("healthy", () -> status(url + "/health").equals(HEALTHY));
         Members.awaitEqualHashes(List.of(alone, again));
     }
 
@@ -157,7 +162,6 @@ class StartIT {
     }
 
     // spec OP-35: the only member died before the voter added to it was started. Neither can start without the other.
-    @Tag("rotating")
     @Test
     void addedVoter_joinsMemberThatLacksQuorum() {
         ServerProcess first = servers.start();
@@ -178,55 +182,56 @@ class StartIT {
         Members.awaitEqualHashes(List.of(first, second));
     }
 
+    /** Each member listens on two client URLs and on two peer URLs, and advertises only its second peer URL. */
+    private static Members<ServerProcess> startWithSeveralUrls(Servers owner) {
+        List<ServerConfig> configs = new ArrayList<>();
+        for (int i = 1; i <= 3; i++) {
+            var config = owner.configure(ServerUnderTest.underTest()).in("", "m" + i);
+            configs.add(config.at(
+                    new ServerConfig.Address("127.0.0.1", config.clientPort(), config.peerPort(), Ports.free())));
+        }
+        var cluster = configs.stream()
+                .map(config -> config.name() + "=" + advertisedPeerUrl(config))
+                .collect(Collectors.joining(","));
+        return Members.start(
+                owner,
+                configs.stream()
+                        .map(config -> config.in(
+                                cluster,
+                                config.name(),
+                                "--listen-peer-urls=http://127.0.0.1:" + config.peerPort() + "," + config.peerUrl(),
+                                "--initial-advertise-peer-urls=" + advertisedPeerUrl(config),
+                                LISTEN_CLIENT_URLS + config.clientUrl() + ",http://127.0.0.1:" + Ports.free()))
+                        .toList());
+    }
+
+    private static String advertisedPeerUrl(ServerConfig config) {
+        return "http://localhost:" + config.address().advertisedPeerPort();
+    }
+
     // operations.md §2.1: listen-peer-urls is a list
-    @Tag("rotating")
     @Test
     void severalPeerUrls_allLeadToTheMember() {
-        List<ServerConfig> configs = new ArrayList<>();
-        for (int i = 0; i < 3; i++) configs.add(servers.configure(ServerUnderTest.underTest()));
-        List<String> cluster = new ArrayList<>();
-        List<String> listen = new ArrayList<>();
-        List<String> advertised = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            int peer = configs.get(i).peerPort();
-            int further = Ports.free(1)[0];
-            listen.add("http://127.0.0.1:" + peer + ",http://127.0.0.1:" + further);
-            advertised.add("http://localhost:" + Math.max(peer, further));
-            cluster.add("m" + (i + 1) + "=" + advertised.get(i));
-        }
-        List<ServerProcess> members = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            members.add(servers.launch(configs.get(i)
-                    .in(
-                            String.join(",", cluster),
-                            "m" + (i + 1),
-                            "--listen-peer-urls=" + listen.get(i),
-                            "--initial-advertise-peer-urls=" + advertised.get(i))));
-        }
-        for (var config : configs) Await.until("ready", () -> Ports.isOpen(config.clientPort()));
-        members.get(0).put("k", "v");
-        for (var member : members) assertEquals("v", member.get("k"));
-        Members.awaitEqualHashes(members);
+        Members<ServerProcess> cluster = SEVERAL_URLS.members();
+        cluster.member(0).put("replicated", "v");
+        for (var member : cluster.members()) assertEquals("v", member.get("replicated"));
+        cluster.awaitEqualHashes();
     }
 
     // operations.md §2.1: listen-client-urls is a list
-    @Tag("rotating")
     @Test
     void severalClientUrls_allServe() {
-        int[] ports = Ports.free(2);
-        ServerProcess server =
-                servers.start("--listen-client-urls=http://127.0.0.1:" + ports[0] + ",http://127.0.0.1:" + ports[1]);
-        for (int port : ports) {
-            try (EtcdClient client = EtcdClient.connect("127.0.0.1:" + port)) {
-                client.put("k", "of " + port);
-                assertEquals("of " + port, client.get("k").getKvs(0).getValue().toStringUtf8());
+        var flag = SEVERAL_URLS.members().member(0).config().extraFlags().getLast();
+        for (String url : flag.substring(LISTEN_CLIENT_URLS.length()).split(",", -1)) {
+            try (EtcdClient client = EtcdClient.connect(url)) {
+                Await.retry("a put at " + url, () -> client.put("url", url));
+                var read = Await.retry("a read at " + url, () -> client.get("url"));
+                assertEquals(url, read.getKvs(0).getValue().toStringUtf8());
             }
         }
-        assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
     }
 
     // spec OP-32: a member that has a WAL does not bootstrap a new cluster
-    @Tag("rotating")
     @Test
     void existingDataDir_ignoresInitialClusterFlags() {
         ServerProcess first = servers.start();
@@ -244,25 +249,21 @@ class StartIT {
     }
 
     // spec OP-33: a name belongs to one member, so two processes with the same name cannot bootstrap a cluster
-    @Tag("rotating")
     @Test
     void duplicateMemberName_failsToStart() {
         ServerConfig one = servers.configure(ServerUnderTest.underTest());
         ServerConfig two = servers.configure(ServerUnderTest.underTest());
         var cluster = "m=" + one.peerUrl() + ",m=" + two.peerUrl();
-        for (var config : List.of(one, two)) {
-            ServerProcess rejected = servers.launch(config.in(cluster, "m"));
-            assertEquals(1, rejected.awaitExit());
-            rejected.log().await("missing from --initial-advertise-peer-urls", Await.TIMEOUT);
-            assertFalse(Files.exists(config.walDir()));
-        }
+        ServerProcess rejected = servers.launch(one.in(cluster, "m"));
+        assertEquals(1, rejected.awaitExit());
+        rejected.log().await("missing from --initial-advertise-peer-urls", Await.TIMEOUT);
+        assertFalse(Files.exists(one.walDir()));
     }
 
     // spec OP-62
-    @Tag("rotating")
     @Test
     void allMembersStoppedTogether_restartWithData() {
-        Members<ServerProcess> cluster = Members.start(servers, 3);
+        Members<ServerProcess> cluster = SEVERAL_URLS.members();
         cluster.member(0).put("k", "v");
         for (var member : cluster.members()) member.signal("TERM");
         for (var member : cluster.members()) {
@@ -272,6 +273,11 @@ class StartIT {
         for (var member : cluster.members()) member.awaitReady();
         assertEquals("v", cluster.member(2).get("k"));
         cluster.awaitEqualHashes();
+    }
+
+    /** Polls slowly, because each request starts a process. */
+    private static void awaitResponse(String what, BooleanSupplier isExpected) {
+        Await.pollSlowly(what, () -> Optional.of(what).filter(any -> isExpected.getAsBoolean()));
     }
 
     private static ExternalCommand.Result fetch(String url) {

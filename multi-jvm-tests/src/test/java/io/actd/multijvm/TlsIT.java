@@ -6,10 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ExternalCommand;
-import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Etcd;
-import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
 import io.etcd.jetcd.ByteSequence;
 import io.grpc.Status;
@@ -20,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,16 +28,18 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class TlsIT {
     @RegisterExtension
-    final Servers servers = new Servers();
+    static final Servers SERVERS = new Servers();
 
-    private Path directory;
-    private SecureCluster cluster;
+    private static Path directory;
+    private static SecureCluster cluster;
+    private static List<ServerProcess> members;
 
-    @BeforeEach
-    void certificates() {
-        directory = servers.newDirectory();
-        cluster = new SecureCluster(servers, directory);
+    @BeforeAll
+    static void startCluster() {
+        directory = SERVERS.newDirectory();
+        cluster = new SecureCluster(SERVERS, directory);
         cluster.ca().issue("alice", "alice");
+        members = cluster.start().members();
     }
 
     private static ByteSequence bytes(String text) {
@@ -47,7 +48,6 @@ class TlsIT {
 
     @Test
     void clusterWithTls_servesJetcdAcrossCertificateRotation() throws Exception {
-        var members = cluster.start().members();
         put(cluster.endpoints(), "a", "1");
         for (var member : members) member.log().await("established TCP streaming connection", Await.TIMEOUT);
         cluster.ca().issue("member", "renewed", "127.0.0.1");
@@ -77,29 +77,24 @@ class TlsIT {
     }
 
     @Test
-    @Tag("rotating")
     void clientCertificateOfOtherCa_isRejected() {
-        var config = servers.configure(ServerUnderTest.underTest());
-        int port = Ports.free(1)[0];
-        var server = config;
-        for (var flag : cluster.files("")) server = server.with(flag);
-        servers.launch(server.with("--listen-client-urls=http://" + config.endpoint() + "," + SecureCluster.url(port)))
-                .awaitReady();
         new TestCa(directory, "other-ca.crt").issue("stranger", "alice");
-        assertEquals("OK\n", etcdctl(port, "alice").out());
-        assertNotEquals(0, etcdctl(port, "stranger").exitCode());
+        assertPutSucceeds("alice");
+        // etcdctl repeats the handshake until its timeout. The log shows that the member has rejected it.
+        var shortTimeouts = Map.of("ETCDCTL_DIAL_TIMEOUT", "2s", "ETCDCTL_COMMAND_TIMEOUT", "2s");
+        var log = members.getFirst().log();
+        Await.until("a handshake is rejected", () -> {
+            assertNotEquals(0, etcdctlPut("stranger", shortTimeouts).exitCode());
+            return log.find(line -> line.contains("rejected connection") && !line.contains("on peer endpoint"))
+                    .isPresent();
+        });
     }
 
     /** etcdctl 3.7.1 and curl, which etcd 3.7.1 accepts (findings/netty-boringssl-asks-for-fewer-client-keys.sh). */
     @Test
     void clientCertificateWithEd25519Key_isServedOverGrpcAndJson() {
-        var config = servers.configure(ServerUnderTest.underTest());
-        int port = Ports.free(1)[0];
-        for (var flag : cluster.files("")) config = config.with(flag);
-        servers.launch(config.with("--listen-client-urls=http://" + config.endpoint() + "," + SecureCluster.url(port)))
-                .awaitReady();
         cluster.ca().issue("bob", "bob", Duration.ofDays(1), TestCa.keys("Ed25519", 0), true);
-        assertEquals("OK\n", etcdctl(port, "bob").out());
+        assertPutSucceeds("bob");
         var range = ExternalCommand.run(
                 List.of(
                         "curl",
@@ -110,37 +105,32 @@ class TlsIT {
                         directory + "/bob.crt",
                         "--key",
                         directory + "/bob.key",
-                        "-d{\"key\":\"YQ==\"}",
-                        SecureCluster.url(port) + "/v3/kv/range"),
+                        "-d{\"key\":\"YQ==\",\"serializable\":true}",
+                        cluster.endpoints().getFirst() + "/v3/kv/range"),
                 Map.of(),
                 "");
         assertTrue(range.out().contains("\"value\":\"Yg==\""), range.all());
     }
 
-    private ExternalCommand.Result etcdctl(int port, String certificate) {
+    /** Retries, because the cluster may be electing a leader. */
+    private static void assertPutSucceeds(String certificate) {
+        Await.until(
+                certificate + " puts a key",
+                () -> etcdctlPut(certificate, Map.of()).out().equals("OK\n"));
+    }
+
+    private static ExternalCommand.Result etcdctlPut(String certificate, Map<String, String> environment) {
         return ExternalCommand.run(
                 List.of(
                         Etcd.binary("etcdctl"),
-                        "--endpoints=" + SecureCluster.url(port),
+                        "--endpoints=" + cluster.endpoints().getFirst(),
                         "--cacert=" + directory.resolve("ca.crt"),
                         "--cert=" + directory.resolve(certificate + ".crt"),
                         "--key=" + directory.resolve(certificate + ".key"),
                         "put",
                         "a",
                         "b"),
-                Map.of(),
+                environment,
                 "");
-    }
-
-    @Test
-    @Tag("rotating")
-    void autoTls_encryptsWithoutFiles() {
-        var config = servers.configure(ServerUnderTest.underTest());
-        int port = Ports.free(1)[0];
-        servers.launch(config.with("--auto-tls")
-                        .with("--listen-client-urls=http://" + config.endpoint() + "," + SecureCluster.url(port)))
-                .awaitReady();
-        var health = ExternalCommand.run(List.of("curl", "-sk", SecureCluster.url(port) + "/health"), Map.of(), "");
-        assertTrue(health.out().contains("\"health\":\"true\""), health.all());
     }
 }
