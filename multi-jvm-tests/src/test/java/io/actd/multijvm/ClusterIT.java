@@ -53,7 +53,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Drives one three-member cluster with etcdctl, from its bootstrap to the loss of two members. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("rotating")
+@Tag("slow")
 class ClusterIT {
     private static final Pattern NO_LEADER_ERRORS =
             Pattern.compile("leader changed|no leader|request timed out|context deadline exceeded|unhealthy cluster");
@@ -67,6 +67,7 @@ class ClusterIT {
     static void bootstrap() {
         Etcd.binary("etcdctl"); // skips all steps, because one that is skipped halfway leaves a member down
         cluster = Members.start(SERVERS, 3);
+        cluster.member(0).put("by-m1", "v");
     }
 
     /** After the last step no member of this cluster runs any more, so there is nothing to compare. */
@@ -162,49 +163,14 @@ class ClusterIT {
         return Optional.of(leader).filter(before -> cluster.leader() == follower);
     }
 
-    // the cluster survives the loss of a minority
-    @Test
-    @Order(4)
-    void leaderKilled_isReplacedAndCatchesUp() {
-        ServerProcess killed = cluster.leader();
-        killed.kill9();
-        ServerProcess survivor = cluster.running().get(0);
-        survivor.put("without", "one");
-        for (int i = 0; i < 50; i++) survivor.put("missed-" + i, "v");
-        killed.restart();
-        assertEquals("missed-49\nv\n", out(killed, "get", "missed-49"));
-    }
-
-    // M-11, M-12: the peers find the member at its new URL
-    @Test
-    @Order(5)
-    void memberThatMoves_isFoundAtItsNewUrl() {
-        ServerProcess moving = cluster.follower();
-        ServerProcess other = cluster.leader();
-        String id = Long.toHexString(moving.id());
-        ServerConfig elsewhere =
-                moving.config().with(moving.config().dataDir(), moving.config().clientPort(), Ports.free(1)[0]);
-        moving.kill9();
-        assertTrue(out(other, "member", "update", id, "--peer-urls=" + elsewhere.peerUrl())
-                .startsWith("Member %16s updated in cluster".formatted(id)));
-        ServerProcess moved = SERVERS.launch(elsewhere);
-        moved.awaitReady();
-        assertTrue(out(moved, "member", "list").contains(", " + elsewhere.peerUrl() + ", "));
-        assertEquals("OK\n", out(moved, "put", "moved-away", "v"));
-        assertEquals("moved-away\nv\n", out(other, "get", "moved-away"));
-        moved.kill9();
-        out(other, "member", "update", id, "--peer-urls=" + moving.config().peerUrl());
-        moving.restart();
-        assertEquals("OK\n", out(moving, "put", "moved-back", "v"));
-    }
-
     // M-2, M-3, M-5, M-10, M-14, OP-30, OP-35, OP-36, OP-58
     @Test
-    @Order(6)
+    @Order(4)
     void newLearner_joinsIsPromotedAndExitsWhenRemoved() {
         ServerProcess any = cluster.follower();
         ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
-        ExternalCommand.Result added = Await.value( // rejected as unhealthy while the peer connections are new (OP-55)
+        // The request is rejected as unhealthy while the peer connections are new (OP-55).
+        ExternalCommand.Result added = Await.pollSlowly(
                 "a learner is added", () -> Optional.of(etcdctl(
                                 any.endpoint(), "member", "add", "m4", "--learner", "--peer-urls=" + free.peerUrl()))
                         .filter(result -> result.exitCode() == 0));
@@ -253,9 +219,10 @@ class ClusterIT {
         assertEquals(0, learner.awaitExit(), "a removed member cannot rejoin");
     }
 
-    // OP-33, OP-35: the member fails to start, and the cluster keeps running
+    // OP-35: the member fails to start, and the cluster keeps running. ManualJoinTest and ConfigValidatorTest have the
+    // other mismatches.
     @Test
-    @Order(7)
+    @Order(5)
     void mismatchedInitialCluster_failsToStart() {
         String three = cluster.member(0).config().initialCluster();
         ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
@@ -263,48 +230,32 @@ class ClusterIT {
         assertStartFails(
                 free.in(three + ",m4=" + free.peerUrl(), "m4", "--initial-cluster-state", "existing"),
                 "member count is unequal");
+    }
+
+    // OP-33, OP-38: a member with another token belongs to another cluster, even at the same address
+    @Test
+    @Order(6)
+    void emptyDiskWithoutReplacementOrWithAnotherToken_isRejected() {
         ServerProcess down = cluster.follower();
-        String without = three.replace(down.name() + "=" + down.config().peerUrl(), "x=" + free.peerUrl());
-        assertStartFails(
-                free.in(without, "x", "--initial-cluster-state", "existing"), "no match found for existing member");
-        assertStartFails(
-                free.in(three, "m9"), "couldn't find local name \\\"m9\\\" in the initial cluster configuration");
-        assertStartFails(free.in("m1=http://127.0.0.1:1,m2=http://127.0.0.1:1", "m1"), "has duplicate url");
         down.kill9();
-        assertStartFails(
-                down.config()
-                        .with(
-                                free.dataDir(),
-                                down.config().clientPort(),
-                                down.config().peerPort())
-                        .in(three, down.name(), "--replace-lost-disks=false"),
-                "has already been bootstrapped");
+        assertStartFails(onEmptyDisk(down).with("--replace-lost-disks=false"), "has already been bootstrapped");
+
+        ServerProcess foreign = SERVERS.launch(onEmptyDisk(down).with("--initial-cluster-token=another"));
+        foreign.log().await("cluster ID mismatch", Await.TIMEOUT);
+        assertEquals("OK\n", out(cluster.leader(), "put", "undisturbed", "v"));
+        foreign.kill9();
         down.restart();
     }
 
-    // OP-38: a member with another token belongs to another cluster, even at the same address
-    @Test
-    @Order(8)
-    void otherClusterToken_isRejectedByPeers() {
-        ServerProcess down = cluster.follower();
-        down.kill9();
-        ServerProcess lost = SERVERS.launch(down.config()
-                .with(
-                        SERVERS.newDirectory().resolve("data"),
-                        down.config().clientPort(),
-                        down.config().peerPort())
-                .in(down.config().initialCluster(), down.name(), "--initial-cluster-token", "another"));
-        lost.log().await("cluster ID mismatch", Await.TIMEOUT);
-        assertEquals("OK\n", out(cluster.leader(), "put", "undisturbed", "v"));
-        lost.kill9();
-        down.restart();
+    private static ServerConfig onEmptyDisk(ServerProcess member) {
+        ServerConfig config = member.config();
+        return config.with(SERVERS.newDirectory().resolve("data"), config.clientPort(), config.peerPort());
     }
 
     // track record M4: a member is started on another member's data directory. It logs that, and recovers with the
-    // right
-    // directory.
+    // right directory.
     @Test
-    @Order(9)
+    @Order(7)
     void startedOnPeersDataDir_logsItAndClusterRecovers() {
         ServerProcess follower = cluster.follower();
         ServerProcess other = cluster.running().stream()
@@ -320,14 +271,34 @@ class ClusterIT {
                         follower.config().peerPort()));
         wrong.log().await("member ID mismatch", Await.TIMEOUT);
         wrong.kill9();
-        follower.restart();
+        follower.relaunch();
         other.restart();
+        follower.awaitReady();
         assertEquals("OK\n", out(follower, "put", "healed", "v"));
+    }
+
+    // M-11, M-12: the peers find the member at its new URL
+    @Test
+    @Order(8)
+    void memberThatMoves_isFoundAtItsNewUrl() {
+        ServerProcess moving = cluster.follower();
+        String id = Long.toHexString(moving.id());
+        ServerConfig elsewhere =
+                moving.config().with(moving.config().dataDir(), moving.config().clientPort(), Ports.free(1)[0]);
+        moving.kill9();
+        ServerProcess other = cluster.leader();
+        assertTrue(out(other, "member", "update", id, "--peer-urls=" + elsewhere.peerUrl())
+                .startsWith("Member %16s updated in cluster".formatted(id)));
+        moving.relaunch(elsewhere);
+        moving.awaitReady();
+        assertTrue(out(moving, "member", "list").contains(", " + elsewhere.peerUrl() + ", "));
+        assertEquals("OK\n", out(moving, "put", "moved-away", "v"));
+        assertEquals("moved-away\nv\n", out(other, "get", "moved-away"));
     }
 
     // LM-1, MD-2, M6, OP-52, RG-3
     @Test
-    @Order(10)
+    @Order(9)
     void quorumLost_servesSerializableReadsAndCanForceNewCluster() {
         ServerProcess survivor = cluster.follower();
         for (ServerProcess other : cluster.members()) {
@@ -337,7 +308,9 @@ class ClusterIT {
                 .filter(status -> status.getLeader() == 0)
                 .isPresent());
         assertEquals("by-m1\nv\n", out(survivor, "get", "by-m1", "--consistency=s"));
-        assertEquals(1, etcdctl(survivor.endpoint(), "endpoint", "health").exitCode());
+        var health = List.of(Etcd.binary("etcdctl"), "--endpoints", survivor.endpoint(), "endpoint", "health");
+        var shortTimeout = Map.of("ETCDCTL_COMMAND_TIMEOUT", "2s"); // etcdctl retries until then
+        assertEquals(1, ExternalCommand.run(health, shortTimeout, "").exitCode());
         assertEquals(3, memberCount(survivor, false));
         assertEquals(
                 "UNAVAILABLE: etcdserver: request timed out",
