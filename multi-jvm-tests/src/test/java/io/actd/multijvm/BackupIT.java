@@ -7,6 +7,7 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
+import io.actd.testkit.TestSize;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs {@code actdctl backup run} as a separate process and kills it together with the server. */
-@Tag("rotating")
+@Tag("slow")
 class BackupIT {
-    private static final int WRITES = 2_000;
+    private static final int WRITES = TestSize.of(300, 2_000);
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -62,8 +63,11 @@ class BackupIT {
     void serverAndBackupKilled_savedRevisionIsRestorable() throws Exception {
         var member = servers.start();
         var backup = servers.newDirectory().resolve("backup");
+        write(member, 10);
         var saving = save(member, backup);
         try {
+            // The later writes must be restored from change files, and not from the first snapshot.
+            Await.pollSlowly("the backup has a snapshot", () -> saved(backup));
             long written = write(member, WRITES);
             Await.pollSlowly(
                     "the backup has revision " + written, () -> saved(backup).filter(revision -> revision >= written));

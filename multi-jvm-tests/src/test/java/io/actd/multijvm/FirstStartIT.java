@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
@@ -15,6 +14,7 @@ import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.testkit.TestSize;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
@@ -27,10 +27,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A member that is killed at any point of its first start must serve after a restart with the same command line. The
- * kill times are spread over the whole startup; {@code -Dfaults.scale=10} tries ten times as many.
+ * kill times are spread over the whole startup, and the full size tries many more of them.
  */
-@Tag("rotating")
+@Tag("slow")
 class FirstStartIT {
+    /** How long a single member needs to start, or 0 until a test has measured it. */
+    private static long measuredStartupNanos;
+
     @RegisterExtension
     final Servers servers = new Servers();
 
@@ -43,7 +46,7 @@ class FirstStartIT {
     @Test
     void singleMemberKilledAtAnyMoment_nextStartServes() {
         long wholeNanos = startupNanos();
-        int moments = FaultCluster.times(4);
+        int moments = TestSize.of(2, 40);
         for (int i = 0; i < moments; i++) {
             ServerProcess member = servers.launch(servers.configure(ServerUnderTest.underTest()));
             killAfter(member, wholeNanos * (2 * i + 1) / (2 * moments));
@@ -73,7 +76,7 @@ class FirstStartIT {
     @Test
     void initialMemberKilledAtAnyMoment_clusterBootstraps() {
         long wholeNanos = startupNanos() * 2; // three at once take longer
-        int moments = FaultCluster.times(1);
+        int moments = TestSize.of(1, 10);
         for (int i = 0; i < moments; i++) {
             var configs = servers.configureCluster(ServerUnderTest.ACTD, 3);
             var cluster = new Members<>(configs.stream().map(servers::launch).toList());
@@ -93,7 +96,7 @@ class FirstStartIT {
         String[] shortLog = {"--snapshot-count=5", "--snapshot-catchup-entries=5"};
         ServerProcess first = servers.start(shortLog);
         for (int i = 0; i < 50; i++) first.put("key" + i, "value");
-        int moments = FaultCluster.times(1);
+        int moments = TestSize.of(1, 10);
         for (int i = 0; i < moments; i++) {
             ServerConfig config = servers.configure(ServerUnderTest.underTest());
             long id = addLearner(first, config.peerUrl());
@@ -123,14 +126,15 @@ class FirstStartIT {
         joining.awaitReady();
     }
 
-    /** Measures the second start, because the first runs with a cold page cache. */
+    /** Only spreads the kills over the startup, so an inexact value makes no test fail. */
     private long startupNanos() {
-        servers.start();
-        long startNanos = System.nanoTime();
-        servers.start();
-        long took = System.nanoTime() - startNanos;
-        servers.closeAll();
-        return took;
+        if (measuredStartupNanos == 0) {
+            long startNanos = System.nanoTime();
+            servers.start();
+            measuredStartupNanos = System.nanoTime() - startNanos;
+            servers.closeAll();
+        }
+        return measuredStartupNanos;
     }
 
     private static void killAfter(ServerProcess starting, long nanos) {

@@ -17,6 +17,7 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.testkit.Etcd;
+import io.actd.testkit.TestSize;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Every step of {@code docs/operations/migration.md}, with the etcd version whose API actd serves. */
+@Tag("slow")
 class MigrationIT {
     private static final int KEYS_PER_TXN = 100;
     private static final long LEASE = 0x1234567890L;
@@ -127,13 +129,11 @@ class MigrationIT {
     }
 
     @Test
-    @Tag("rotating")
     void etcdCluster_migratesToActdAndBack() throws Exception {
-        migrateAndReturn(3, 100_000);
+        migrateAndReturn(3, TestSize.of(10_000, 100_000));
     }
 
     @Test
-    @Tag("slow")
     void singleEtcdMember_migratesToActdAndBack() throws Exception {
         migrateAndReturn(1, 2_000);
     }
@@ -186,7 +186,6 @@ class MigrationIT {
     }
 
     @Test
-    @Tag("rotating")
     void snapshots_areRestoredByEither() throws Exception {
         var first = servers.start(ServerUnderTest.ETCD);
         fill(first, 5_000);
@@ -233,7 +232,6 @@ class MigrationIT {
     }
 
     @Test
-    @Tag("slow")
     void bumpedRevision_givesEtcdsHashesAfterAnImportAndAfterAnotherBump() {
         var etcd = restoreWithBump(snapshot(servers.start(ServerUnderTest.ETCD)), ServerUnderTest.ETCD);
         writeAndHash(etcd);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.report.TestCounters;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerConfig;
@@ -13,6 +12,7 @@ import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.multijvm.wal.WalFile;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.testkit.TestSize;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +33,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * tail, or fails to start and names the corrupt offset (track record D12, D15; spec FM-33…FM-35). The WAL's unit tests
  * try every offset.
  */
-@Tag("rotating")
+@Tag("slow")
 class WalCorruptionIT {
     private static final int PUTS = 40;
-    private static final int TRUNCATIONS = FaultCluster.times(6);
-    private static final int FLIPS = FaultCluster.times(6);
+    private static final int RANDOM_TRUNCATIONS = TestSize.of(1, 30);
+    private static final int FLIPS = TestSize.of(2, 30);
+    private static final long SEED = Long.getLong("faults.seed", 1);
     /** The errors for a truncated WAL that is otherwise intact but ends before the last applied entry. */
     private static final Pattern SHORT_LOG =
             Pattern.compile("ends at entry \\d+, but the store holds entry \\d+|commit-within-log broken");
@@ -66,8 +67,8 @@ class WalCorruptionIT {
     }
 
     static Stream<Long> cuts() {
-        SplittableRandom random = new SplittableRandom(FaultCluster.seed());
-        Stream<Long> inside = random.longs(TRUNCATIONS - 4L, 0, wal.end()).boxed();
+        SplittableRandom random = new SplittableRandom(SEED);
+        Stream<Long> inside = random.longs(RANDOM_TRUNCATIONS, 0, wal.end()).boxed();
         List<WalFile.Record> records = wal.records();
         return Stream.concat(
                 Stream.of(
@@ -88,7 +89,7 @@ class WalCorruptionIT {
     }
 
     static Stream<Long> flips() {
-        return new SplittableRandom(~FaultCluster.seed())
+        return new SplittableRandom(~SEED)
                 .longs(FLIPS, 0, wal.end() + 64)
                 .boxed();
     }
