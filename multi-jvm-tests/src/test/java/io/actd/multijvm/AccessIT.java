@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Tests certificate and password authentication over TLS while members are killed and restarted (spec A-20 to A-26).
  */
-@Tag("rotating")
+@Tag("slow")
 class AccessIT {
     @RegisterExtension
     final Servers servers = new Servers();

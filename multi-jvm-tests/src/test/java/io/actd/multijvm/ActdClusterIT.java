@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/actd-cluster} as in the README: the leader is killed while a client writes and another client watches. */
-@Tag("rotating")
+@Tag("slow")
 class ActdClusterIT {
     private static final List<String> NAMES = List.of("m1", "m2", "m3");
     private static final String SCRIPT =

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * (operations.md §8).
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("rotating")
+@Tag("slow")
 class MetricsIT {
     private static final int MORE_THAN_THE_LOG_KEEPS = 300;
     private static final String FAILED = "etcd_server_proposals_failed_total";
@@ -183,7 +183,7 @@ class MetricsIT {
 
     /** Waits until one of the members has a positive value. It may be any of them, because the leader may change. */
     private static ServerProcess awaitAny(List<ServerProcess> members, String series) {
-        return Await.value(series, () -> members.stream()
+        return Await.pollSlowly(series, () -> members.stream()
                 .filter(member -> ScrapedMetrics.of(member)
                         .value(series)
                         .filter(n -> n > 0)
@@ -208,9 +208,8 @@ class MetricsIT {
     }
 
     private static void await(ServerProcess member, String series, DoublePredicate expected) {
-        Await.until(series + " of " + member.name(), () -> ScrapedMetrics.of(member)
-                .value(series)
-                .filter(expected::test)
-                .isPresent());
+        Await.pollSlowly(
+                series + " of " + member.name(),
+                () -> ScrapedMetrics.of(member).value(series).filter(expected::test));
     }
 }

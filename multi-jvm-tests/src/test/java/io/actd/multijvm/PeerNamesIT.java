@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two members with host names in their peer URLs. A hosts file replaces DNS. */
-@Tag("rotating")
+@Tag("slow")
 class PeerNamesIT {
     @RegisterExtension
     final Servers servers = new Servers();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Bitnami's libetcd.sh ({@code is_node_still_a_member}) starts a member on its old data and stops it at the first of a
  * few log messages. It keeps the data only if that message is about an established connection.
  */
-@Tag("rotating")
+@Tag("slow")
 class TrialStartIT {
     private static final String ESTABLISHED = "established TCP streaming connection with remote peer";
     private static final String REMOVED = "the member has been permanently removed from the cluster";

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * A member that restarts without a quorum serves the status, and stays unusable for etcd's clients (spec MD-7, ADR 21).
  */
-@Tag("rotating")
+@Tag("slow")
 class WithoutQuorumIT {
     private static final String ACTDCTL = "../bin/actdctl";
 
@@ -114,7 +114,8 @@ class WithoutQuorumIT {
         var members = cluster.start("--bcrypt-cost=4").members();
         var plain = members.getFirst().endpoint();
         for (var command : List.of("user add root:pw", "role add root", "user grant-role root root", "auth enable")) {
-            assertEquals("", run(ACTDCTL, plain, command).err());
+            var result = run(Etcd.binary("etcdctl"), plain, command);
+            assertEquals(0, result.exitCode(), result::all);
         }
         // Unlike a crash, this flushes the last entry.
         members.getFirst().terminate();
