@@ -2,9 +2,13 @@ package io.actd.multijvm;
 
 import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
@@ -20,83 +24,114 @@ import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.check.KeyRange;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Members with the heap of a 256 MiB container stop accepting keys before it is full, and keep working at that limit.
  */
-@Tag("rotating")
+@Tag("slow")
 class FullHeapIT {
-    private static final Map<String, String> SMALL_HEAP =
-            Map.of("ACTD_JAVA_OPTS", "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2");
+    /** The C2 compiler pays off only with millions of keys. */
+    private static final Map<String, String> SMALL_HEAP = Map.of(
+            "ACTD_JAVA_OPTS",
+            "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2 -XX:TieredStopAtLevel=" + TestSize.of(1, 4));
+
+    private static final String MEBIBYTE = "v".repeat(1 << 20);
     private static final long LEASE = 0x7123456789abcdefL;
 
+    /** An estimate of the heap that a key takes beside its own bytes. */
+    private static final int BYTES_PER_KEY = 50;
+
     enum Shape {
-        SHORT_KEYS(128, 0, i -> "k" + Integer.reverse(i)),
-        LEASED_KEYS(128, LEASE, i -> "key/" + (10_000_000 + i)),
-        LONG_KEYS(128, 0, i -> i + "k".repeat(2_000)),
-        HUGE_LEASED_KEYS(1, LEASE, i -> "k".repeat(500_000) + i),
-        MANY_REVISIONS(128, 0, i -> "k" + i % 128),
-        REWRITTEN_LONG_KEYS(128, 0, i -> (i / 3_000 / 3 * 3_000 + i % 3_000) + "k".repeat(2_000));
+        SHORT_KEYS(2, 128, 0, i -> "k" + Integer.reverse(i)),
+        LEASED_KEYS(2, 128, LEASE, i -> "key/" + (10_000_000 + i)),
+        LONG_KEYS(35, 128, 0, i -> i + "k".repeat(2_000)),
+        HUGE_LEASED_KEYS(35, 1, LEASE, i -> "k".repeat(500_000) + i),
+        MANY_REVISIONS(2, 128, 0, i -> "k" + i % 128),
+        REWRITTEN_LONG_KEYS(14, 128, 0, i -> (i / 3_000 / 3 * 3_000 + i % 3_000) + "k".repeat(2_000));
 
         @SuppressWarnings("ImmutableEnumChecker") // a pure function
         private final IntFunction<String> key;
 
+        /** Its part of a heap that several shapes share. Small keys get little, because they take long to fill it. */
+        private final int weight;
+
         private final int putsPerTxn;
         private final long lease;
 
-        Shape(int putsPerTxn, long lease, IntFunction<String> key) {
+        Shape(int weight, int putsPerTxn, long lease, IntFunction<String> key) {
+            this.weight = weight;
             this.putsPerTxn = putsPerTxn;
             this.lease = lease;
             this.key = key;
+        }
+
+        /** Returns the transaction with this number, counted from 0. No two shapes have a key in common. */
+        TxnRequest txn(int number) {
+            var txn = TxnRequest.newBuilder();
+            for (int i = number * putsPerTxn; i < (number + 1) * putsPerTxn; i++) {
+                var put = PutRequest.newBuilder().setKey(bytes(name().substring(0, 2) + key.apply(i)));
+                txn.addSuccess(RequestOp.newBuilder().setRequestPut(put.setLease(lease)));
+            }
+            return txn.build();
         }
     }
 
     @RegisterExtension
     final Servers servers = new Servers();
 
-    private final AtomicInteger puts = new AtomicInteger();
+    /** Counts the transactions of each shape. */
+    private final Multiset<Shape> txns = EnumMultiset.create(Shape.class);
 
     @Test
     void memberFullOfLongKeys_restartsAndAcceptsWritesAfterCompaction() {
         var cluster = Members.start(servers, SMALL_HEAP, 1);
         var member = cluster.member(0);
-        fill(member, Shape.LONG_KEYS, 1);
+        fillUntilRejected(member, Shape.LONG_KEYS);
         member.kill9();
         member.restart();
         deleteAllAndWriteAgain(cluster);
     }
 
+    /** The shapes share one heap. At full size, each shape fills a heap alone. */
+    static Stream<List<Shape>> shapes() {
+        return TestSize.of(
+                Stream.of(List.of(Shape.values())), Stream.of(Shape.values()).map(List::of));
+    }
+
     @ParameterizedTest
-    @EnumSource
-    void fullCluster_survivesSnapshotRestartBackupAndDelete(Shape shape) {
+    @MethodSource("shapes")
+    void fullCluster_survivesSnapshotRestartBackupAndDelete(List<Shape> shapes) {
         var cluster = Members.start(servers, SMALL_HEAP, 3, "--snapshot-catchup-entries=10");
         var leader = cluster.leader();
         var follower = cluster.follower();
         try (var client = leader.connect()) {
             var grant = LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(36_000);
             client.call(LeaseGrpc.getLeaseGrantMethod(), grant.build());
-            fill(leader, shape, 0.9);
+            fillNineTenths(leader, shapes);
             cluster.awaitEqualHashes();
             follower.kill9();
-            // Enough for the leader to release the WAL segments that the follower needs.
-            for (int i = 0; i < 150; i++) Await.retry("a put", () -> client.put("large", "v".repeat(1 << 20)));
-            fill(leader, shape, 1);
+            writeTwoWalSegments(client);
+            fillUntilRejected(leader, shapes.getLast());
         }
-        if (shape == Shape.LEASED_KEYS) assertTrue(puts.get() > 1_000_000, puts + " keys");
+        if (shapes.equals(List.of(Shape.LEASED_KEYS))) {
+            int keys = txns.size() * Shape.LEASED_KEYS.putsPerTxn;
+            assertTrue(keys > 1_000_000, keys + " keys");
+        }
         restart(List.of(follower));
-        cluster.awaitEqualHashes();
         follower.log().await("applied snapshot", Await.TIMEOUT);
+        cluster.awaitEqualHashes();
 
         cluster.members().forEach(ServerProcess::kill9);
         restart(cluster.members());
@@ -120,26 +155,52 @@ class FullHeapIT {
         }
     }
 
-    /** Writes until that part of the limit is used; for 1, until the member reports that it is full. */
-    private void fill(ServerProcess member, Shape shape, double part) {
-        try (var client = member.connect()) {
-            for (int txns = 0;
-                    part == 1 || txns % (shape.putsPerTxn == 1 ? 1 : 4) != 0 || used(member) < part;
-                    txns++) {
-                var txn = TxnRequest.newBuilder();
-                for (int i = 0; i < shape.putsPerTxn; i++) {
-                    var put = PutRequest.newBuilder().setKey(bytes(shape.key.apply(puts.get() + i)));
-                    txn.addSuccess(RequestOp.newBuilder().setRequestPut(put.setLease(shape.lease)));
-                }
-                client.call(KVGrpc.getTxnMethod(), txn.build());
-                puts.addAndGet(shape.putsPerTxn);
-            }
-        } catch (StatusRuntimeException e) {
-            assertEquals(
-                    "etcdserver: mvcc: database space exceeded", e.getStatus().getDescription());
-            assertEquals(1, used(member), 0.05);
-            member.log().await("have filled their part of the heap", Await.TIMEOUT);
+    /**
+     * Makes the leader release the segments that a stopped follower needs. The delete of an absent key takes room in
+     * the WAL, but none in the store.
+     */
+    private static void writeTwoWalSegments(EtcdClient client) {
+        int values = TestSize.of(10, 150);
+        for (int i = 0; i < values; i++) Await.retry("a put", () -> client.put("large", MEBIBYTE));
+        for (int i = values; i < 150; i++) Await.retry("a delete", () -> client.delete(MEBIBYTE));
+    }
+
+    private void fillNineTenths(ServerProcess member, List<Shape> shapes) {
+        int allWeights = shapes.stream().mapToInt(shape -> shape.weight).sum();
+        double part = 0;
+        for (var shape : shapes) {
+            part += 0.9 * shape.weight / allWeights;
+            fill(member, shape, part);
         }
+    }
+
+    /** Writes until that part of the limit is used. A scrape is expensive, so one follows each megabyte of heap. */
+    private void fill(ServerProcess member, Shape shape, double part) {
+        int bytesPerTxn = shape.putsPerTxn * (shape.key.apply(0).length() + BYTES_PER_KEY);
+        try (var client = member.connect()) {
+            do {
+                for (int bytes = 0; bytes < 1_000_000; bytes += bytesPerTxn) write(client, shape);
+            } while (used(member) < part);
+        }
+    }
+
+    private void fillUntilRejected(ServerProcess member, Shape shape) {
+        try (var client = member.connect()) {
+            var rejection = assertThrows(StatusRuntimeException.class, () -> {
+                while (true) write(client, shape);
+            });
+            assertEquals(
+                    "etcdserver: mvcc: database space exceeded",
+                    rejection.getStatus().getDescription());
+        }
+        assertEquals(1, used(member), 0.05);
+        member.log().await("have filled their part of the heap", Await.TIMEOUT);
+    }
+
+    private void write(EtcdClient client, Shape shape) {
+        var txn = shape.txn(txns.count(shape));
+        Await.retry("a transaction", () -> client.call(KVGrpc.getTxnMethod(), txn));
+        txns.add(shape);
     }
 
     private static double used(ServerProcess member) {
