@@ -14,6 +14,7 @@ import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.persistence.backend.engine.StorageEngine;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks the table of damaged files in docs/operations/lost-disks.md. By default it runs a sample of the cases. With
  * {@code -Dfaults.cases=REGEX} it runs those whose names contain a match, so a dot selects all.
  */
-@Tag("rotating")
+@Tag("slow")
 class DamagedFilesIT {
     enum Role {
         SOLE,
@@ -141,7 +142,7 @@ class DamagedFilesIT {
         return all.stream()
                 .filter(Case::applies)
                 .filter(c -> wanted == null
-                        ? isInSample(c)
+                        ? isInSample(c) && TestSize.of(isInSmallSample(c), true)
                         : Pattern.compile(wanted).matcher(c.toString()).find())
                 .sorted(Comparator.comparing(Case::fixture));
     }
@@ -160,6 +161,18 @@ class DamagedFilesIT {
         var running = new Case(engine, c.role(), State.RUNNING, c.kind(), damage);
         boolean runs = running.applies() && (c.role() == Role.LEADER || (kind + role) % 4 == 1);
         return c.equals(runs ? running : new Case(engine, c.role(), State.STOPPED, c.kind(), damage));
+    }
+
+    /**
+     * The small sample still has each kind of file, of damage and of outcome. Of the corresponding files of the two
+     * databases, one is damaged on a sole member and the other in a cluster.
+     */
+    private static boolean isInSmallSample(Case c) {
+        return switch (c.kind()) {
+            case BLOB, DISK_JSON, LAST_WAL_SEGMENT -> true;
+            case MAIN_TABLE, REVISIONS_LOG, MAIN_MANIFEST, REVISIONS_CURRENT, OLD_WAL_SEGMENT -> !c.alone();
+            default -> c.alone();
+        };
     }
 
     @ParameterizedTest(name = "{0}")
