@@ -19,6 +19,7 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.UndoRequest;
+import io.actd.testkit.TestSize;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -41,10 +42,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * It must not hand over for that here. {@code testing/bench/run --fairness} measures the latencies.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
-@Tag("rotating")
+@Tag("slow")
 class FairnessIT {
     private static final String OWN_ADDRESS = "127.0.0.2";
     private static final int IN_FLIGHT = 2000;
+    private static final int WATCHES = TestSize.of(2000, 10_000);
     private static final int KEYS_PER_TXN = 100;
 
     @RegisterExtension
@@ -77,7 +79,7 @@ class FairnessIT {
     void largePuts_victimIsUnharmed() {
         var value = "v".repeat(1_000_000);
         // Stays below the space quota on a fast host.
-        var left = new AtomicInteger(1000);
+        var left = new AtomicInteger(TestSize.of(200, 1000));
         assertUnharmed(32, (client, i) -> client.put("large/" + i, left.decrementAndGet() > 0 ? value : ""));
     }
 
@@ -92,7 +94,7 @@ class FairnessIT {
 
     @ParameterizedTest
     @ValueSource(ints = {4, 1000})
-    void tenThousandWatchesCatchUp_victimIsUnharmed(int streams) {
+    void thousandsOfWatchesCatchUp_victimIsUnharmed(int streams) {
         long revision = fill("watched/", KEYS_PER_TXN);
         var create = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
@@ -100,7 +102,7 @@ class FairnessIT {
                         .setRangeEnd(bytes("watched/2"))
                         .setStartRevision(revision))
                 .build();
-        assertUnharmed(streams, (client, i) -> catchUp(client, create, 10_000 / streams));
+        assertUnharmed(streams, (client, i) -> catchUp(client, create, WATCHES / streams));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.lock.LockGrpc;
 import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.UnlockRequest;
+import io.actd.testkit.TestSize;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 final class Victim implements AutoCloseable {
     private static final int LEASES = 100;
     private static final int TTL_SECONDS = 60;
-    private static final int MIN_ROUNDS = 10;
+    private static final int MIN_ROUNDS = TestSize.of(3, 10);
     private static final int MIN_RENEWALS = 3;
 
     /** Its own, so that the aggressor does not delay it in this JVM. */
