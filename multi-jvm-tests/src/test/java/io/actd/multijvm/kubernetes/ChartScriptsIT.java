@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The scripts of the chart's Jobs, on processes that have the chart's flags for membership and authentication. */
-@Tag("rotating")
+@Tag("slow")
 class ChartScriptsIT {
     @RegisterExtension
     final Servers servers = new Servers();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** etcd's Go client and kube-apiserver leave a member whose store falls behind (docs/operations/slow-members.md). */
-@Tag("rotating")
+@Tag("slow")
 class DegradedMemberIT {
     @RegisterExtension
     final Servers servers = new Servers();
@@ -52,7 +52,7 @@ class DegradedMemberIT {
     }
 
     @Test
-    void goClient_resumesItsWatchAndKeepsItsLeaseOnTheOtherMembers() throws IOException {
+    void degradedMember_goClientAndKubeApiServerContinueOnTheOthers() throws IOException {
         cluster.members().forEach(member -> Await.retry("a first write", () -> member.put("load", "")));
         var lease = etcdctl("lease grant 60").split(" ", -1)[1];
         var others = cluster.members().stream().filter(member -> member != slow).toList();
@@ -65,38 +65,47 @@ class DegradedMemberIT {
                             .anyMatch(
                                     line -> line.matches("grpc_server_started_total.*etcdserverpb.Watch.* [1-9].*"))));
             others.forEach(ServerProcess::resume);
-            degrade();
-            for (int i = 0; i < 10; i++) assertEquals("OK\n", etcdctl("put k value-" + i + " --lease=" + lease));
-            watch.log().await("value-9", Await.TIMEOUT);
-            int renewals = keepAlive.log().all().size();
-            Await.until(
-                    "a renewal",
-                    () -> keepAlive.log().all().stream().skip(renewals).anyMatch(line -> line.contains("keepalived")));
+            try (var api = new KubeApiServer(servers.newDirectory(), clientUrls())) {
+                degrade();
+                assertWatchResumes(watch, lease);
+                int renewals = keepAlive.log().all().size();
+                assertServes(api);
+                assertStillDegraded();
+                Await.until("a renewal", () -> keepAlive.log().all().stream()
+                        .skip(renewals)
+                        .anyMatch(line -> line.contains("keepalived")));
 
-            var doctor = ExternalCommand.run(
-                    List.of("../bin/actdctl", "--endpoints=" + slow.endpoint(), "doctor"), Map.of(), "");
-            assertTrue(doctor.all().contains("[degraded-member]"), doctor.all());
-            recover();
-            assertEquals("value-9", slow.get("k"));
+                recover();
+                assertEquals("value-9", slow.get("k"));
+                api.kubectl("delete", "configmap", "map-0");
+            }
         }
     }
 
-    @Test
-    void kubeApiServer_continuesOnTheOtherMembers() throws IOException {
-        var urls = cluster.members().stream()
+    private String clientUrls() {
+        return cluster.members().stream()
                 .map(member -> member.config().clientUrl())
                 .collect(Collectors.joining(","));
-        try (var api = new KubeApiServer(servers.newDirectory(), urls)) {
-            degrade();
-            for (int i = 0; i < 6; i++) api.kubectl("create", "configmap", "map-" + i);
-            Await.pollSlowly("the watch cache has the last object", () -> Optional.of(
-                            api.kubectl("get", "--raw=/api/v1/configmaps?resourceVersion=0"))
-                    .filter(list -> list.contains("map-5")));
-            var metrics = Tools.get(slow.config().clientUrl() + "/metrics").orElseThrow();
-            assertTrue(metrics.contains("\nactd_out_of_service 1"), "the member is still degraded");
-            recover();
-            api.kubectl("delete", "configmap", "map-0");
-        }
+    }
+
+    private void assertWatchResumes(ExternalMember watch, String lease) {
+        for (int i = 0; i < 10; i++) assertEquals("OK\n", etcdctl("put k value-" + i + " --lease=" + lease));
+        watch.log().await("value-9", Await.TIMEOUT);
+    }
+
+    private static void assertServes(KubeApiServer api) {
+        for (int i = 0; i < 6; i++) api.kubectl("create", "configmap", "map-" + i);
+        Await.pollSlowly("the watch cache has the last object", () -> Optional.of(
+                        api.kubectl("get", "--raw=/api/v1/configmaps?resourceVersion=0"))
+                .filter(list -> list.contains("map-5")));
+    }
+
+    private void assertStillDegraded() {
+        var metrics = Tools.get(slow.config().clientUrl() + "/metrics").orElseThrow();
+        assertTrue(metrics.contains("\nactd_out_of_service 1"), "the member is still degraded");
+        var doctor = ExternalCommand.run(
+                List.of("../bin/actdctl", "--endpoints=" + slow.endpoint(), "doctor"), Map.of(), "");
+        assertTrue(doctor.all().contains("[degraded-member]"), doctor.all());
     }
 
     private void degrade() throws IOException {

@@ -15,6 +15,7 @@ import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.testkit.StoredObjects;
+import io.actd.testkit.TestSize;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Map;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Small values that take megabytes to decode, on a member with 128 MiB of heap and the thread pools of eight CPUs. */
-@Tag("rotating")
+@Tag("slow")
 class ExpandingObjectsIT {
     private static final String DEFINITIONS = "io.actd.extensions.inspection.kubernetes.Definitions ";
 
@@ -32,7 +33,7 @@ class ExpandingObjectsIT {
     final Servers servers = new Servers();
 
     @Test
-    void hundredsOfCalls_loadTheDefinitionsAndAreAllServed() throws Exception {
+    void concurrentCalls_loadTheDefinitionsAndAreAllServed() throws Exception {
         var classes = servers.newDirectory().resolve("classes.log");
         var options = "-XX:+UseSerialGC -Xmx128m -XX:ActiveProcessorCount=8 -Xlog:class+load:file=" + classes;
         var member =
@@ -53,7 +54,7 @@ class ExpandingObjectsIT {
             assertFalse(Files.readString(classes).contains(DEFINITIONS));
 
             var calls = new ArrayList<Future<?>>();
-            for (int i = 0; i < 100; i++) {
+            for (int i = 0; i < TestSize.of(20, 100); i++) {
                 calls.add(client.send(ExtensionGrpc.getSearchMethod(), search));
                 calls.add(client.send(ExtensionGrpc.getDecodeMethod(), decode));
             }

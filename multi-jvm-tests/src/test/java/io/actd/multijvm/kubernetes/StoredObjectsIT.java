@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.yaml.snakeyaml.Yaml;
 
 /** Compares the Decode method with kubectl, for every object that a real kube-apiserver has stored. */
-@Tag("rotating")
+@Tag("slow")
 class StoredObjectsIT {
     private static final String ENCRYPTED = "/registry/podtemplates/default/encrypted";
 
