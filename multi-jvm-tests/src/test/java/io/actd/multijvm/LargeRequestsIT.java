@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Large, valid requests of all kinds, in random order and at the same time, against three members with the heap of a
  * 256 MiB container. {@code -Dfaults.seed=N} chooses another order, {@code -Dfaults.scale=N} runs N rounds.
  */
-@Tag("rotating")
+@Tag("slow")
 class LargeRequestsIT {
     private static final String HEAP = "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2 -XX:TieredStopAtLevel=1";
 

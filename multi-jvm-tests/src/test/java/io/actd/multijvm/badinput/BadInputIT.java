@@ -253,7 +253,7 @@ class BadInputIT {
         }
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void manyIdleConnections_leaveServerUsable() {
         List<RawHttp2> idle = new ArrayList<>();
@@ -268,7 +268,7 @@ class BadInputIT {
     }
 
     // track record W11
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void tenThousandWatches_openedAndCancelled() {
         try (EtcdClient client = server.connect();
@@ -298,7 +298,7 @@ class BadInputIT {
     }
 
     // track record W12, spec W-32
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void thousandWatchersThatDoNotRead_doNotBlockOthers() {
         Assumptions.assumeTrue(
