@@ -82,7 +82,7 @@ class ClusterIdentityTest {
         assertFalse(first.terminated().toCompletableFuture().isDone());
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void firstMemberWipedWhileTlsPeersRun_rejoins() throws Exception {
         peerTls = true;
@@ -92,7 +92,7 @@ class ClusterIdentityTest {
         await(() -> has(0, "old"));
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void firstMemberWipedAndWrittenTo_stopsAndKeepsItsData() throws Exception {
         var members = grow(3);
@@ -121,7 +121,7 @@ class ClusterIdentityTest {
         assertTrue(has(0, "old"));
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void closedWhileItWaitsToRejoin_stops() throws Exception {
         var members = grow(2);

@@ -185,7 +185,7 @@ class PeerAddressesTest {
         put(0);
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void rollingSwitchToHttps_keepsServing() throws Exception {
         issueCertificates("127.0.0.1", "127.0.0.1", "127.0.0.1");
@@ -199,7 +199,7 @@ class PeerAddressesTest {
     }
 
     /** Connections on loopback come from 127.0.0.1, which only the certificate of member 3 names. */
-    @Tag("rotating")
+    @Tag("slow")
     @Test
     void tlsMemberReturnsToUnknownLeader_catchesUp() throws Exception {
         var ca = issueCertificates("127.0.0.10", "127.0.0.11", "127.0.0.12");

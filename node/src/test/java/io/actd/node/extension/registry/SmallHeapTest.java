@@ -15,6 +15,7 @@ import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -33,12 +34,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
@@ -46,11 +49,14 @@ import org.xbill.DNS.Type;
 /**
  * Whatever clients put under the prefixes that a member follows, it keeps checking and publishing with 128 MiB of heap.
  */
-@Tag("rotating")
+@Tag("slow")
 class SmallHeapTest {
     private static final String CHECKS = "/health/checks/";
     private static final String COREDNS = "/skydns/internal/actd/";
     private static final String LARGE = "x".repeat(1_400_000);
+
+    /** Together these values are larger than the heap that an empty member leaves free. */
+    private static final int LARGE_VALUES = TestSize.of(75, 110);
 
     /** An instance, and a record of CoreDNS. */
     private static final String RECORD = "{'Addr':'10.0.0.1:80','host':'10.0.0.1','Metadata':'%s'}";
@@ -96,25 +102,39 @@ class SmallHeapTest {
         member.close();
     }
 
+    /** The prefixes share one member. At full size, each prefix has a member of its own. */
+    static Stream<List<String>> prefixes() {
+        var all = List.of(CHECKS, "/health/status/", "/services/", COREDNS);
+        return TestSize.of(Stream.of(all), all.stream().map(List::of));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {CHECKS, "/health/status/", "/services/", COREDNS})
-    void largestAndMostKeys_endNoMember(String prefix) {
+    @MethodSource("prefixes")
+    void largestAndMostKeys_endNoMember(List<String> prefixes) {
         awaitNewServices();
-        putMany(prefix + "a/".repeat(110), 2000, RECORD.formatted("")); // each label is a name in the zone
-        putMany(prefix + "a/many:", 20_000, RECORD.formatted(""));
-        // These find no room at first, so they are read again from the store. ByteString.concat copies only short keys.
-        var large = prefix + ("b".repeat(50) + ".").repeat(3) + "b/large:";
-        for (int i = 0; i < 110; i++) put(List.of(large + i), RECORD.formatted(LARGE));
+        for (var prefix : prefixes) {
+            putMany(prefix + "a/".repeat(110), 2000, RECORD.formatted("")); // each label is a name in the zone
+            putMany(prefix + "a/many:", TestSize.of(4000, 20_000), RECORD.formatted(""));
+            // These find no room at first, so they are read again from the store.
+            for (int i = 0; i < LARGE_VALUES; i++) put(List.of(largeKey(prefix, i)), RECORD.formatted(LARGE));
+        }
         restart();
 
-        deletePrefix(prefix + "a/");
+        for (var prefix : prefixes) deletePrefix(prefix + "a/");
         awaitNewServices();
         awaitMetric("actd_health_checks{status=\"skipped\"} 0");
 
-        for (int i = 0; i < 110; i++) put(List.of(large + 0), RECORD.formatted(LARGE));
-        for (int i = 0; i < 3; i++) put(List.of(large + i + LARGE), RECORD.formatted(""));
+        for (var prefix : prefixes) {
+            for (int i = 0; i < TestSize.of(10, 110); i++) put(List.of(largeKey(prefix, 0)), RECORD.formatted(LARGE));
+            for (int i = 0; i < 3; i++) put(List.of(largeKey(prefix, i) + LARGE), RECORD.formatted(""));
+        }
         restart();
         awaitNewServices();
+    }
+
+    /** Returns the key of a large value. It is long, because {@code ByteString.concat} copies only short keys. */
+    private static String largeKey(String prefix, int number) {
+        return prefix + ("b".repeat(50) + ".").repeat(3) + "b/large:" + number;
     }
 
     @ParameterizedTest
