@@ -18,6 +18,7 @@ import io.actd.protocol.extension.SearchResponse;
 import io.actd.statemachine.StateMachineFixture;
 import io.actd.statemachine.testkit.Operations;
 import io.actd.testkit.StoredObjects;
+import io.actd.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -177,16 +178,18 @@ class SearchTest {
         }
     }
 
-    @Tag("rotating")
+    @Tag("slow")
     @Test
-    void millionKeys_areSearched() {
-        for (int i = 0; i < 1_000_000; ) {
+    void manyKeys_areSearchedInOnePage() {
+        int keys = TestSize.of(20_000, 1_000_000);
+        for (int i = 0; i < keys; ) {
             var txn = TxnRequest.newBuilder();
             for (int end = i + 100; i < end; i++) txn.addSuccess(op(put("/flat/" + (1_000_000 + i), "")));
             machine.txn(txn);
             machine.results().clear();
             if (i % 10_000 == 0) machine.flush();
         }
-        assertEquals(List.of(List.of("/flat/1999999")), pages(search("/", "1999999")));
+        var last = Integer.toString(1_000_000 + keys - 1);
+        assertEquals(List.of(List.of("/flat/" + last)), pages(search("/", last)));
     }
 }
