@@ -75,19 +75,9 @@ class S3BackupTest {
         for (var resource : resources) resource.close();
     }
 
-    @Test
-    void backupContinuedOnANewMachine_restoreEqualsTheSource() throws Exception {
-        continueOnANewMachineAndRestore(Kind.MINIO);
-    }
-
-    @Tag("rotating")
     @ParameterizedTest
-    @EnumSource(names = {"SEAWEEDFS", "RCLONE"})
-    void backupContinuedInAnotherServer_restoreEqualsTheSource(Kind kind) throws Exception {
-        continueOnANewMachineAndRestore(kind);
-    }
-
-    private void continueOnANewMachineAndRestore(Kind kind) throws Exception {
+    @EnumSource
+    void backupContinuedOnANewMachine_restoreEqualsTheSource(Kind kind) throws Exception {
         start(kind);
         put();
         var first = new Run("first");
@@ -228,7 +218,6 @@ class S3BackupTest {
     }
 
     @Test
-    @Tag("rotating")
     void secondWriter_takesOverUnlessItHasAnotherCluster() throws Exception {
         start(Kind.RCLONE); // ignores If-None-Match
         var first = new Run("first");

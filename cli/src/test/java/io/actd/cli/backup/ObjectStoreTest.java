@@ -39,19 +39,9 @@ class ObjectStoreTest {
 
     private final List<String> log = new CopyOnWriteArrayList<>();
 
-    @Test
-    void minio_storesLargeObjectsAndListsMany() throws Exception {
-        assertStoresLargeObjectsAndListsMany(S3Server.Kind.MINIO);
-    }
-
-    @Tag("rotating")
     @ParameterizedTest
-    @EnumSource(names = {"SEAWEEDFS", "RCLONE"})
-    void otherServer_storesLargeObjectsAndListsMany(S3Server.Kind kind) throws Exception {
-        assertStoresLargeObjectsAndListsMany(kind);
-    }
-
-    private void assertStoresLargeObjectsAndListsMany(S3Server.Kind kind) throws Exception {
+    @EnumSource
+    void realServer_storesLargeObjectsAndListsMany(S3Server.Kind kind) throws Exception {
         try (var server = new S3Server(kind, directory);
                 var store = ObjectStore.open(URL, log::add)) {
             var content = new byte[2 * ObjectStore.PART_BYTES + 1];
