@@ -8,7 +8,7 @@ public enum ServerUnderTest {
     ACTD,
     /** The {@link PreviousBuild}, from which tests upgrade members. */
     PREVIOUS_ACTD,
-    /** Earlier releases of etcd, for tests with the tag {@code rotating}. */
+    /** Earlier releases of etcd, which a standby must be able to follow. */
     ETCD_3_5,
     ETCD_3_6,
     /** The etcd version whose API actd serves. */

@@ -3,9 +3,12 @@ package io.actd.multijvm.standby;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Ports;
 import io.actd.testkit.Programs;
+import io.actd.testkit.TestSize;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -14,11 +17,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** One node of Patroni with Debian's PostgreSQL. */
 final class Patroni implements AutoCloseable {
     private static final int TTL_SECONDS = 30;
     private static final int LOOP_SECONDS = 2;
+    private static final String LEADER_KEY = "/service/test/leader";
+
+    /** At the full size, the renewals take longer than the TTL. */
+    private static final int RENEWALS = TestSize.of(3, TTL_SECONDS / LOOP_SECONDS + 1);
 
     private final int restPort = Ports.free();
     private final String store;
@@ -67,23 +76,29 @@ final class Patroni implements AutoCloseable {
                         .openStream()) {
             return List.of(
                     new ObjectMapper().readTree(status).required("postmaster_start_time"),
-                    client.get("/service/test/leader").getKvs(0));
+                    client.get(LEADER_KEY).getKvs(0));
         }
     }
 
-    /** Waits for so many of Patroni's loops that its lease would have expired without them. */
-    void awaitRenewalsForOneTtl() {
-        Await.count("loops of Patroni", loops() + TTL_SECONDS / LOOP_SECONDS + 1, this::loops);
+    /** Waits until the store has renewed the lease of the leader key several times, each of which raises its TTL. */
+    void awaitRenewals() {
+        try (var client = EtcdClient.connect(store)) {
+            var request = LeaseTimeToLiveRequest.newBuilder()
+                    .setID(client.get(LEADER_KEY).getKvs(0).getLease())
+                    .build();
+            var lastTtl = new AtomicLong(Long.MAX_VALUE);
+            for (int i = 0; i < RENEWALS; i++) {
+                Await.pollSlowly("a renewal of Patroni's lease", () -> {
+                    long ttl = Await.retry("the TTL", () -> client.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request))
+                            .getTTL();
+                    return ttl > lastTtl.getAndSet(ttl) ? Optional.of(ttl) : Optional.empty();
+                });
+            }
+        }
     }
 
     String log() {
         return process.log().tail(100_000);
-    }
-
-    private long loops() {
-        return log().lines()
-                .filter(line -> line.contains("the leader with the lock"))
-                .count();
     }
 
     /** Only a graceful stop also ends PostgreSQL. */

@@ -18,6 +18,7 @@ import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.TcpProxy;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sources that are hard to follow, or cannot be followed. */
-@Tag("rotating")
+@Tag("slow")
 class StandbyFaultsIT extends StandbyTestBase {
     private static final Map<String, String> SMALL_HEAP =
             Map.of("ACTD_JAVA_OPTS", "-Xmx128m -XX:MaxDirectMemorySize=64m -XX:TieredStopAtLevel=1");
@@ -175,11 +176,12 @@ class StandbyFaultsIT extends StandbyTestBase {
     }
 
     @Test
-    void deleteOfAMillionKeysAndLargeBacklog_fitASmallHeap() {
+    void deleteOfManyKeysAndLargeBacklog_fitASmallHeap() {
+        int keys = TestSize.of(50_000, 1_000_000);
         var etcd = startSource(
                 ServerUnderTest.ETCD, 1, "--max-txn-ops=10000", "--unsafe-no-fsync", "--election-timeout=10000");
         try (var client = etcd.connect()) {
-            fill(client, 1_000_000, 10_000, 0);
+            fill(client, keys, 10_000, 0);
             var actd = startStandby(configureStandby(1, SMALL_HEAP));
             var all = RangeRequest.newBuilder()
                     .setKey(bytes("key/"))
@@ -195,11 +197,11 @@ class StandbyFaultsIT extends StandbyTestBase {
                             .build());
             assertEquals(0, Await.pollSlowly("the delete", () -> actd.tryCall(KVGrpc.getRangeMethod(), all)
                     .map(RangeResponse::getCount)
-                    .filter(count -> count != 1_000_000)));
+                    .filter(count -> count != keys)));
             long revision = etcd.put("a", "1").getHeader().getRevision();
             Await.count("revisions", revision - 1, actd::puts);
             actd.terminate();
-            fill(client, 200, 1, 1_000_000); // etcd sends these in one message
+            fill(client, 200, 1, 1_000_000); // etcd sends these in one message, which is larger than the heap
             Await.count("revisions", revision + 199, actd.restart()::puts);
             awaitEqualContents();
         }

@@ -26,6 +26,7 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
+import io.actd.testkit.TestSize;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -40,11 +41,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random histories with kills on both sides, a takeover under load, and the way back by a snapshot. */
-@Tag("rotating")
+@Tag("slow")
 class StandbyHistoriesIT extends StandbyTestBase {
     private static final long SEED = Long.getLong("faults.seed", System.nanoTime());
-    private static final int ROUNDS = 4 * Integer.getInteger("faults.scale", 1);
-    private static final int REQUESTS_PER_STEP = 150;
+    private static final int SCALE = Integer.getInteger("faults.scale", 1);
+    private static final int REQUESTS_PER_STEP = TestSize.of(100, 150);
+
+    /** The pause of each writer after a request, which leaves CPU time for the members that start. */
+    private static final Duration REQUEST_INTERVAL = Duration.ofMillis(TestSize.of(40, 10));
 
     private final AtomicLong requests = new AtomicLong();
     private final LongAccumulator acknowledged = new LongAccumulator(Math::max, 0);
@@ -55,6 +59,7 @@ class StandbyHistoriesIT extends StandbyTestBase {
     void randomHistoryWithKills_endsWithEqualContents(ServerUnderTest release) {
         System.err.println("-Dfaults.seed=" + SEED);
         var random = new Random(SEED);
+        int rounds = SCALE * TestSize.of(release == ServerUnderTest.ETCD ? 2 : 1, 4);
         startSource(release, 3, "--bcrypt-cost=4");
         try (var writers = Executors.newCachedThreadPool()) {
             try {
@@ -65,9 +70,12 @@ class StandbyHistoriesIT extends StandbyTestBase {
                 awaitRequests();
                 compactAt(acknowledged.get() / 2);
                 startStandby(3, "--standby-hash-interval=3s", "--snapshot-catchup-entries=50");
-                for (int round = 0; round < ROUNDS; round++) {
+                for (int round = 0; round < rounds; round++) {
+                    boolean killsBothLeaders = round == 0;
                     var victims = Stream.of(source, standby)
-                            .map(side -> random.nextBoolean() ? side.leader() : side.member(random.nextInt(3)))
+                            .map(side -> killsBothLeaders || random.nextBoolean()
+                                    ? side.leader()
+                                    : side.member(random.nextInt(3)))
                             .toList();
                     victims.forEach(ServerProcess::kill9);
                     awaitRequests();
@@ -132,7 +140,7 @@ class StandbyHistoriesIT extends StandbyTestBase {
                 } catch (StatusRuntimeException e) {
                     // The member is down, or the request is invalid in this state.
                 }
-                Await.elapse(Duration.ofMillis(10));
+                Await.elapse(REQUEST_INTERVAL);
             }
         }
     }

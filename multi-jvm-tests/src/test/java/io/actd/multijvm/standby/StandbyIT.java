@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What {@code docs/operations/standby.md} promises while nothing fails, and its errors for bad input. */
+@Tag("slow")
 class StandbyIT extends StandbyTestBase {
     private static final long TTL_SECONDS = 6;
 
     @Test
-    @Tag("slow")
     void standbyOfEtcd_servesReadsAndTakesOver() throws Exception {
         var etcd = startSource(ServerUnderTest.ETCD, 1);
         try (var old = etcd.connect();
@@ -99,7 +99,6 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    @Tag("slow")
     void sourceWithUsers_needsRootAndItsUsersApply() throws IOException {
         var etcd = startSource(ServerUnderTest.ETCD, 1, "--bcrypt-cost=4", "--auth-token-ttl=2");
         for (var command : List.of(
@@ -141,7 +140,6 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    @Tag("rotating")
     void sourceLacksTheRequiredAuthentication_isReportedUntilItIsEnabled() throws IOException {
         var etcd = startSource(ServerUnderTest.ETCD, 1, "--bcrypt-cost=4");
         var file = Files.writeString(servers.newDirectory().resolve("password"), "pw");
@@ -170,7 +168,6 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    @Tag("rotating")
     void sourceWithMutualTls_isFollowedOnlyWithItsCa() {
         var plain = servers.configure(ServerUnderTest.ETCD);
         source = Members.start(
@@ -184,7 +181,6 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    @Tag("rotating")
     void bothSidesHaveTheDefaultPeerUrl_standbyFollows() {
         String[] flags = {
             "--name=default",
@@ -196,12 +192,11 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    @Tag("rotating")
     void standbyOfActd_takesOverAndHandsBack() {
         var first = startSource(ServerUnderTest.ACTD, 1);
         first.put("a", "1");
         var second = startStandby(1);
-        succeeds(actdctl(first, "put --ttl=15s expires 1"));
+        succeeds(actdctl(first, "put --ttl=8s expires 1"));
         change(second, Action.PROMOTE);
         fails("corrupt", () -> first.put("a", "lost"));
         fails("the fence of a standby", actdctl(first, "doctor"));
@@ -226,7 +221,6 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    @Tag("rotating")
     void historyAndBackupOfAStandby_haveEachRevisionOfEtcd() {
         var etcd = startSource(ServerUnderTest.ETCD, 1);
         etcd.put("app/a", "seeded");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Takeovers that are interrupted, concurrent or forced. */
-@Tag("rotating")
+@Tag("slow")
 class StandbyTakeoverIT extends StandbyTestBase {
     private static boolean acceptsWrites(ServerProcess member) {
         try {

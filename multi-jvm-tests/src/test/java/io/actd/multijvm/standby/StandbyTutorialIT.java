@@ -11,9 +11,11 @@ import io.actd.multijvm.server.ExternalCommand;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.Programs;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +29,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of {@code docs/tutorials/standby.md}, while kube-apiserver and Patroni use the store. */
-@Tag("rotating")
+@Tag("slow")
 class StandbyTutorialIT {
     private static final String PROXY = "127.0.0.10:2379";
+    private static final int OBJECTS_PER_COMMAND = TestSize.of(10, 50);
+
+    /** The pause after each run of kubectl, which leaves CPU time for the members that start. */
+    private static final Duration COMMAND_INTERVAL = Duration.ofMillis(TestSize.of(500, 0));
 
     @TempDir
     Path directory;
@@ -68,7 +74,7 @@ class StandbyTutorialIT {
                             Set.copyOf(api.kubectl("get", "configmaps", "--output=name")
                                     .lines()
                                     .toList())));
-            patroni.awaitRenewalsForOneTtl();
+            patroni.awaitRenewals();
             assertEquals(primary, patroni.awaitPrimary(), patroni::log);
             assertFalse(initializations.isEmpty());
             assertEquals(initializations, cacheInitializations(api));
@@ -76,17 +82,18 @@ class StandbyTutorialIT {
     }
 
     private void createObjects(KubeApiServer api) {
-        var objects = "---\n{apiVersion: v1, kind: ConfigMap, metadata: {generateName: load-}}\n".repeat(50);
+        var objects = "---\n{apiVersion: v1, kind: ConfigMap, metadata: {generateName: load-}}\n".repeat(OBJECTS_PER_COMMAND);
         while (loads) {
             api.run("kubectl", objects, "create", "--validate=false", "--output=name", "--filename=-")
                     .out()
                     .lines()
                     .forEach(created::add);
+            Await.elapse(COMMAND_INTERVAL);
         }
     }
 
     private void awaitObjects() {
-        Await.count("objects", created.size() + 100L, created::size);
+        Await.count("objects", created.size() + 2L * OBJECTS_PER_COMMAND, created::size);
     }
 
     private static List<String> cacheInitializations(KubeApiServer api) {
