@@ -13,6 +13,7 @@ import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
 import io.actd.testkit.SocketOwner;
 import io.actd.testkit.TcpProxy;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -53,15 +54,21 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the auction service with its script. Each node is a process with a member of the store, and all connections
  * between the nodes pass proxies. All processes append to one log file, so the order of its lines is the order in time.
  */
-@Tag("rotating")
+@Tag("slow")
 class AuctionServiceIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("actd.timeout", 180));
     private static final Pattern LIFECYCLE = Pattern.compile("node (\\d+) .* auction (\\S+) (started|stopped)");
     private static final Pattern KILLED = Pattern.compile("the test has killed node (\\d)");
-    private static final int MAX_NODES = 5;
+    private static final Pattern JANITOR = Pattern.compile("the janitor runs in process (\\d+)");
+    private static final int MAX_NODES = TestSize.of(4, 5);
+
+    /** The rolling update restarts this many nodes. The last one is node 1, which has formed the cluster. */
+    private static final int UPDATED_NODES = TestSize.of(1, 3);
+
+    private static final int BIDS_PER_STEP = TestSize.of(3, 10);
 
     /** It leaves CPU time for the nodes that start. */
-    private static final Duration BID_INTERVAL = Duration.ofMillis(100);
+    private static final Duration BID_INTERVAL = Duration.ofMillis(TestSize.of(400, 100));
 
     /** The example has fixed ports, so each run gets loopback addresses of its own. */
     private final String subnet = "127.%d.%d."
@@ -108,7 +115,10 @@ class AuctionServiceIT {
         }
     }
 
-    /** While the script starts three nodes, their processes are unknown. No partition affects their connections. */
+    /**
+     * While the script starts three nodes, their processes are unknown. The partition does not affect those connections,
+     * because two of the nodes have been restarted by then.
+     */
     private Optional<TcpProxy.Route> route(Socket socket, int to) {
         if (nodes.isEmpty()) return Optional.of(new TcpProxy.Route(new TcpProxy.Link(), new TcpProxy.Link()));
         return SocketOwner.of(socket, nodes.entrySet(), node -> node.getValue().pid())
@@ -135,27 +145,29 @@ class AuctionServiceIT {
             rescale(store, 2, "0000-0511|0512-1023");
             rescale(store, 4, "0000-0255|0256-0511|0512-0767|0768-1023");
 
-            for (int node = 3; node >= 1; node--) {
+            for (int node = UPDATED_NODES; node >= 1; node--) {
                 stop(node);
                 start(node);
             }
-            // The oldest node runs the singleton and the shard coordinators.
-            makeLeader(store, 3);
-            kill(3);
+            int killed = oldestNode();
+            makeLeader(store, killed);
+            kill(killed);
             rescale(store, 2, "0000-0511|0512-1023");
             awaitMoreBids();
-            start(3);
+            start(killed);
 
-            makeLeader(store, 2);
-            isolateUntilItExits(2);
-            start(2);
+            int isolated = oldestNode();
+            makeLeader(store, isolated);
+            isolateUntilItExits(isolated);
+            start(isolated);
 
-            start(4, 5);
+            int[] added = IntStream.rangeClosed(4, MAX_NODES).toArray();
+            start(added);
             assertEquals(
-                    Map.of(false, 3L, true, 2L),
+                    Map.of(false, 3L, true, (long) added.length),
                     store.cluster().members().stream()
                             .collect(Collectors.partitioningBy(member -> member.learner(), Collectors.counting())));
-            stop(4, 5);
+            stop(added);
             awaitMoreBids();
             bidding = false;
             bidders.forEach(CompletableFuture::join);
@@ -222,6 +234,21 @@ class AuctionServiceIT {
         awaitMoreBids();
         assertTrue(nodes.values().stream().allMatch(ProcessHandle::isAlive), this::logTail);
         links.values().forEach(TcpProxy.Link::open);
+    }
+
+    /** The oldest node runs the shard coordinators and the janitor, which logs its process ID. */
+    private int oldestNode() {
+        return await("the janitor on a running node", () -> scripts.getFirst().log().all().stream()
+                .flatMap(line -> JANITOR.matcher(line).results())
+                .reduce((earlier, later) -> later)
+                .flatMap(latest -> nodeWithPid(Long.parseLong(latest.group(1)))));
+    }
+
+    private Optional<Integer> nodeWithPid(long pid) {
+        return nodes.entrySet().stream()
+                .filter(node -> node.getValue().pid() == pid)
+                .map(Map.Entry::getKey)
+                .findAny();
     }
 
     private void makeLeader(Store store, int node) {
@@ -347,7 +374,7 @@ class AuctionServiceIT {
 
     private void awaitMoreBids() {
         Map.copyOf(acknowledged)
-                .forEach((id, before) -> awaitTrue("bids for " + id, () -> acknowledged.get(id) >= before + 10));
+                .forEach((id, before) -> awaitTrue("bids for " + id, () -> acknowledged.get(id) >= before + BIDS_PER_STEP));
     }
 
     private void awaitValue(Store store, String key, String value) {

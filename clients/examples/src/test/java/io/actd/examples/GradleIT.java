@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The documented examples with Gradle 9.3, which ignores Maven's profiles by OS and selects the highest version of a
  * library instead of the nearest. The members use RocksDB, as everywhere but on Linux for x86-64.
  */
-@Tag("rotating")
+@Tag("slow")
 class GradleIT {
     private static final List<String> PAGES = List.of("README.md", "docs/reference/java-client.md");
 

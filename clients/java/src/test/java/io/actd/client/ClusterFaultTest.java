@@ -13,6 +13,7 @@ import io.actd.protocol.api.StatusResponse;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import io.grpc.MethodDescriptor;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,10 +26,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -36,12 +40,16 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs three members as processes. While clients write and hold a session, the leader, which also serves a watch, is
  * killed, paused or replaced by another leader.
  */
-@Tag("rotating")
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ClusterFaultTest {
     /** A round takes up to half a minute. {@code testing/soak} sets the scale to ten, which gives three rounds. */
     private static final int ROUNDS = 1 + Integer.getInteger("faults.scale", 1) / 4;
 
     private static final int WRITERS = 3;
+    /** The pause of each writer after a put, which leaves CPU time for the members. */
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(TestSize.of(30, 0));
+
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** The time after which a member's start, an election or the failover of a watch counts as hanging. */
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
@@ -151,6 +159,7 @@ class ClusterFaultTest {
                 } catch (StoreException e) {
                     // it may have been written: the end of the test compares with the store
                 }
+                LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
             }
         }
     }

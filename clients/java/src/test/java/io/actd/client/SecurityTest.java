@@ -141,7 +141,6 @@ class SecurityTest {
 
     @ParameterizedTest
     @EnumSource(ServerUnderTest.class)
-    @Tag("rotating")
     void certificatesRotated_areReloaded(ServerUnderTest target) throws Exception {
         new TestCa(dir, "ca.crt").issue("server", "server", "127.0.0.1");
         var ca = new TestCa(dir, "clients.crt");

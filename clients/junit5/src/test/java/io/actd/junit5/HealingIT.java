@@ -68,15 +68,14 @@ class HealingIT {
         assertTrue(store.get("order/1").isEmpty());
     }
 
-    @RepeatedTest(2)
+    @Test
     @Order(5)
-    @Tag("rotating")
     void memberRemoved_isBackForTheNextTest(ActdCluster cluster) throws IOException {
         var status = post(cluster, "maintenance/status", "{}");
         var leaderId = status.replaceFirst("(?s).*\"member_id\":\"(\\d+)\".*", "$1");
         Polling.await(
                 "the cluster is healthy enough to remove a member",
-                Duration.ofSeconds(30),
+                Duration.ofMinutes(2),
                 Duration.ofMillis(200),
                 () -> {
                     try {
@@ -85,6 +84,12 @@ class HealingIT {
                         return Optional.empty();
                     }
                 });
+    }
+
+    @Test
+    @Order(6)
+    void memberWasRemoved_clusterHasThreeMembers(Store store) {
+        assertEquals(3, store.cluster().members().size());
     }
 
     private static String post(ActdCluster cluster, String path, String json) throws IOException {

@@ -21,7 +21,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** {@link ThreeMembersIT} on OpenJDK 21 for Windows, under Wine, which like Windows refuses to delete an open jar. */
-@Tag("rotating")
+@Tag("slow")
 class WindowsIT {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)

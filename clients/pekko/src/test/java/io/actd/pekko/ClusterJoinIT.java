@@ -128,7 +128,6 @@ class ClusterJoinIT {
     }
 
     @Test
-    @Tag("rotating")
     void onlyNodeDied_newNodeBootstraps(ActdCluster cluster, Store store) throws Exception {
         var firstNode = store.session();
         store.put("pekko/cluster/dead/id", "dead");
@@ -146,7 +145,6 @@ class ClusterJoinIT {
     }
 
     @Test
-    @Tag("rotating")
     void storeUnreachable_joinWaitsAndLookupsFail(ActdCluster cluster) throws Exception {
         try (var proxy = new TcpProxy(cluster.endpoints())) {
             proxy.rejectConnections();

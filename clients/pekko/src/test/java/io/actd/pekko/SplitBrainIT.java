@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * singleton comes back. {@code -Dfaults.scale=8} runs 56 rounds.
  */
 @ActdTest(members = 3)
-@Tag("rotating")
+@Tag("slow")
 class SplitBrainIT {
     private static final int ROUNDS = Fault.values().length * Integer.getInteger("faults.scale", 1);
     private static final long SEED = Long.getLong("faults.seed", 1);

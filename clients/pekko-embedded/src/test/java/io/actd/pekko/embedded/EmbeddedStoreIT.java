@@ -159,7 +159,7 @@ class EmbeddedStoreIT {
     }
 
     @Test
-    @Tag("rotating")
+    @Tag("slow")
     void emptyNodesFormTheirOwnPekkoCluster_createNoSecondStore() throws Exception {
         ActorSystem[] original = {start(1, ""), start(2, ""), start(3, "")};
         formCluster(original);
@@ -184,7 +184,7 @@ class EmbeddedStoreIT {
     }
 
     @Test
-    @Tag("rotating")
+    @Tag("slow")
     void withTls_admitsOnlyClientsWithACertificateAndMembersWithTheSecret() throws Exception {
         new TestCa(dir, "ca.crt").issue("node", "node", "127.0.0.1", "127.0.0.2", "127.0.0.3");
         var tls = SINGLE + """
@@ -222,7 +222,7 @@ class EmbeddedStoreIT {
     }
 
     @Test
-    @Tag("rotating")
+    @Tag("slow")
     void memberIsDrained_nodeContinuesAsAClient() throws Exception {
         var second = start(2, "");
         ActorSystem[] all = {start(1, ""), second, start(3, ""), start(4, "")};
