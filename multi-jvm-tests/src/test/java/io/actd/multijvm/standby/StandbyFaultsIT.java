@@ -178,6 +178,7 @@ class StandbyFaultsIT extends StandbyTestBase {
     @Test
     void deleteOfManyKeysAndLargeBacklog_fitASmallHeap() {
         int keys = TestSize.of(50_000, 1_000_000);
+        int backlogMegabytes = TestSize.of(140, 200);
         var etcd = startSource(
                 ServerUnderTest.ETCD, 1, "--max-txn-ops=10000", "--unsafe-no-fsync", "--election-timeout=10000");
         try (var client = etcd.connect()) {
@@ -201,8 +202,9 @@ class StandbyFaultsIT extends StandbyTestBase {
             long revision = etcd.put("a", "1").getHeader().getRevision();
             Await.count("revisions", revision - 1, actd::puts);
             actd.terminate();
-            fill(client, 200, 1, 1_000_000); // etcd sends these in one message, which is larger than the heap
-            Await.count("revisions", revision + 199, actd.restart()::puts);
+            // etcd sends these in one message, which is larger than the heap.
+            fill(client, backlogMegabytes, 1, 1_000_000);
+            Await.count("revisions", revision + backlogMegabytes - 1, actd.restart()::puts);
             awaitEqualContents();
         }
     }
