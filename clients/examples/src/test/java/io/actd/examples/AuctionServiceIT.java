@@ -110,8 +110,20 @@ class AuctionServiceIT {
                 proxies.add(new TcpProxy(
                         new InetSocketAddress(proxyHost, port),
                         "http://" + nodeHost + ":" + port,
-                        socket -> route(socket, to)));
+                        socket -> isListening(port) ? route(socket, to) : Optional.empty()));
             }
+        }
+    }
+
+    /**
+     * The others try to connect to a node many times a second while it is down or starts. Finding the owner of each of
+     * those sockets would take much of the CPU time.
+     */
+    private boolean isListening(int port) {
+        try (var probe = new Socket(nodeHost, port)) {
+            return true;
+        } catch (IOException refused) {
+            return false;
         }
     }
 
