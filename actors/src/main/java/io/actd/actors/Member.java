@@ -240,8 +240,8 @@ public final class Member {
     private Behavior<Command> whileOpen(MemberActors actors, Command command) {
         return switch (command) {
             case PrepareStop(var replyTo)
-            when status().caughtUp() -> stopping(actors, actors.shutdown.prepare(), new StopPrepared(replyTo));
-            case Stop() -> stopping(actors, actors.shutdown.finish(), new Leave());
+            when status().caughtUp() -> stopping(actors, shutdown(actors).prepare(), new StopPrepared(replyTo));
+            case Stop() -> stopping(actors, shutdown(actors).finish(), new Leave());
             case Removed() when exitCause == null -> onRemoved(actors);
             case FromStartDriver(StartDriver.Rejected(var stop))
             when stop.cause() == Cause.REMOVED -> exit(exitCause == null ? removal() : exitCause);
@@ -287,12 +287,13 @@ public final class Member {
 
     private Behavior<Command> onTerminated(Terminated signal) {
         ActorRef<?> actor = signal.getRef();
-        boolean recoverable = actor.equals(startDriver) || (running != null && running.recoverable.contains(actor));
+        boolean recoverable = actor.equals(startDriver)
+                || (running != null && running.recoverable().contains(actor));
         return exit(logFatal(new ActorFailedException(signal, recoverable)));
     }
 
     private ServiceStatus status() {
-        return running == null ? Objects.requireNonNull(status.get()) : running.facade.serviceStatus();
+        return running == null ? Objects.requireNonNull(status.get()) : running.facade().serviceStatus();
     }
 
     private void publish(UnaryOperator<ServiceStatus> change) {
@@ -325,7 +326,7 @@ public final class Member {
     private MemberActors spawnActors(MemberFacade facade, MemberFiles opened) {
         WalExtension.get(context.getSystem()).register(opened.wal());
         facade.open(opened);
-        var actors = new MemberActors(context, config, dependencies, opened, facade);
+        var actors = MemberSpawner.spawn(context, config, dependencies, opened, facade);
         running = actors;
         var clock = dependencies.environment().clock();
         fitness = new MemberFitness(context, config, actors, clock, found -> publish(now -> now.withFitness(found)));
@@ -334,10 +335,15 @@ public final class Member {
         return actors;
     }
 
+    private MemberShutdown shutdown(MemberActors actors) {
+        return new MemberShutdown(
+                actors.facade(), context.getSelf(), dependencies.extensions().controller(), config);
+    }
+
     /** Has the store compared with those of the peers before the member serves (spec OP-101). */
     private Behavior<Command> checkStore(MemberActors actors) {
         var replyTo = context.messageAdapter(Boolean.class, StoreChecked::new);
-        actors.corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(replyTo));
+        actors.corruptionChecker().tell(new CorruptionChecker.CheckBeforeServing(replyTo));
         return Behaviors.same();
     }
 
@@ -369,9 +375,10 @@ public final class Member {
      * has taken fails instead, so that its process can rejoin with an empty disk.
      */
     private Behavior<Command> onRemoved(MemberActors actors) {
+        var ownUrls = actors.requests().peerList().ownPeerUrls();
         boolean replaced = !config.reconfiguration().autoJoin()
-                && actors.facade.state().members().all().stream()
-                        .anyMatch(other -> other.getPeerURLsList().equals(actors.peerList.ownPeerUrls()));
+                && actors.facade().state().members().all().stream()
+                        .anyMatch(other -> other.getPeerURLsList().equals(ownUrls));
         exitCause = replaced ? logFatal(new MemberReplacedException()) : removal();
         return stopping(
                 actors, MemberShutdown.delay(config.heartbeat().multipliedBy(REMOVAL_GRACE_TICKS)), new Leave());
@@ -403,7 +410,7 @@ public final class Member {
         // The opening cannot be interrupted, and holds locks that the next instance needs.
         exitsWhenOpened = files != null && !files.isDone();
         if (exitsWhenOpened) return Behaviors.same();
-        if (running != null) running.facade.close();
+        if (running != null) running.facade().close();
         // Pekko would unwatch them in random order, which would make simulations unrepeatable.
         for (var child : context.getChildren()) context.unwatch(child);
         return Behaviors.stopped();
@@ -416,7 +423,7 @@ public final class Member {
     private Behavior<Command> closeFiles() {
         if (running != null) running.onStopped(leavesGracefully);
         var exited = new Exited(exitCause);
-        long persistedIndex = running == null ? 0 : running.facade.status().persistedIndex();
+        long persistedIndex = running == null ? 0 : running.facade().status().persistedIndex();
         if (files == null) {
             owner.accept(exited);
         } else {

@@ -105,7 +105,7 @@ final class MemberFacade implements MemberApi {
     private volatile RaftStatus status = RaftStatus.STARTING;
 
     private volatile @Nullable MemberFiles files;
-    private volatile @Nullable MemberActors actors;
+    private volatile @Nullable RequestActors actors;
     private volatile Reachability reachability = Reachability.NONE;
 
     private volatile @Nullable Problem storeFault;
@@ -141,8 +141,8 @@ final class MemberFacade implements MemberApi {
     }
 
     /** Publishes the actors; client requests may arrive afterwards. */
-    void attach(MemberActors all) {
-        actors = all;
+    void attach(RequestActors started) {
+        actors = started;
     }
 
     void publish(RaftStatus now) {
@@ -188,7 +188,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public void introduce(PeerAddress found) {
-        actors().peerList.onFound(found);
+        actors().peerList().onFound(found);
     }
 
     @Override
@@ -205,7 +205,7 @@ final class MemberFacade implements MemberApi {
         });
     }
 
-    private MemberActors actors() {
+    private RequestActors actors() {
         return Objects.requireNonNull(actors, "the member is not open yet");
     }
 
@@ -250,7 +250,7 @@ final class MemberFacade implements MemberApi {
         if (closed) {
             callback.complete(Outcome.failure(EtcdError.STOPPED));
         } else if (pending.add(requestId, callback, clock.nanoTime(), heldBytes, retryable)) {
-            actors().raftNode.tell(request);
+            actors().raftNode().tell(request);
             // If the facade was closed concurrently, no actor would complete the request that was just added.
             if (closed) pending.rejectAll(EtcdError.STOPPED);
         } else {
@@ -282,12 +282,12 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public void leases(ResponseCallback callback) {
-        actors().lessor.tell(new Lessor.ListLeases(callback));
+        actors().lessor().tell(new Lessor.ListLeases(callback));
     }
 
     @Override
     public void forward(Message.Builder request, ResponseCallback callback) {
-        actors().forwarder.tell(new LeaderForwarder.Forward(request.build(), callback));
+        actors().forwarder().tell(new LeaderForwarder.Forward(request.build(), callback));
     }
 
     private void proposeChange(MemberChange change, ResponseCallback callback) {
@@ -304,12 +304,12 @@ final class MemberFacade implements MemberApi {
                 () -> submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
         // The clients that know only a stopping member need the whole TTL, which its successor then gives them.
         if (closed || reason == TransferReason.SHUTDOWN) transfer.run();
-        else actors().lessor.tell(new Lessor.HandOver(transfer));
+        else actors().lessor().tell(new Lessor.HandOver(transfer));
     }
 
     @Override
     public CompletionStage<Set<Long>> findMembersWithEntry(long index) {
-        return ask(actors().raftNode, replyTo -> new RaftNode.FindMembersWithEntry(index, replyTo));
+        return ask(actors().raftNode(), replyTo -> new RaftNode.FindMembersWithEntry(index, replyTo));
     }
 
     /**
@@ -338,7 +338,7 @@ final class MemberFacade implements MemberApi {
         var read = new AdmittedRead(waitingReads, id, task.leaseIds(), task.origin(), task.eventLoop());
         waitingReads.put(id, task); // before the check, so that a concurrent close cannot miss it
         if (closed) read.reject(EtcdError.STOPPED);
-        else actors().raftNode.tell(new RaftNode.Read(read, clock.nanoTime()));
+        else actors().raftNode().tell(new RaftNode.Read(read, clock.nanoTime()));
     }
 
     /**
@@ -379,7 +379,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public CompletionStage<MemberStatus> statusOf(long id) {
-        return actors().statuses.statusOf(id);
+        return actors().statuses().statusOf(id);
     }
 
     @Override
@@ -424,7 +424,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public ActorRef<WatchHub.Command> watchHub() {
-        return actors().watchHub;
+        return actors().watchHub();
     }
 
     @Override
@@ -439,14 +439,14 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public CompletionStage<Done> afterCompaction() {
-        return ask(actors().flusher, StoreFlusher.AfterCompaction::new);
+        return ask(actors().flusher(), StoreFlusher.AfterCompaction::new);
     }
 
     @Override
     public CompletionStage<Done> afterFlush() {
         long index = state().appliedIndex();
-        actors().raftNode.tell(new RaftNode.ToApplier(new Applier.FlushDue()));
-        return ask(actors().flusher, replyTo -> new StoreFlusher.AfterFlush(index, replyTo));
+        actors().raftNode().tell(new RaftNode.ToApplier(new Applier.FlushDue()));
+        return ask(actors().flusher(), replyTo -> new StoreFlusher.AfterFlush(index, replyTo));
     }
 
     @Override
@@ -456,6 +456,6 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public PeerQueries queries() {
-        return actors().queries;
+        return actors().queries();
     }
 }

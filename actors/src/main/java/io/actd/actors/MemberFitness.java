@@ -70,7 +70,7 @@ final class MemberFitness {
         this.context = context;
         this.config = config;
         this.actors = actors;
-        this.member = actors.facade;
+        this.member = actors.facade();
         this.clock = clock;
         this.publish = publish;
         this.startNanos = clock.nanoTime();
@@ -97,7 +97,7 @@ final class MemberFitness {
 
         if (!verdict.fitness().equals(before.fitness())) changeFitness(before.fitness(), verdict.fitness());
         if (own.role() == Role.LEADER && measurement instanceof Measurement.Progress) {
-            actors.raftNode.tell(new RaftNode.SuccessorsRanked(voters.successors()));
+            actors.raftNode().tell(new RaftNode.SuccessorsRanked(voters.successors()));
         }
         if (verdict.handover() != null && !verdict.fitness().has(Problem.STOPPING)) handOver(verdict.handover());
         if (verdict.repair() != before.repair() && damage != null) repair(damage);
@@ -141,7 +141,7 @@ final class MemberFitness {
         publish.accept(now);
         member.notifyFitnessListeners();
         if (now.problems().equals(before.problems())) return;
-        actors.delayMonitor.tell(new DelayMonitor.Announce());
+        actors.delayMonitor().tell(new DelayMonitor.Announce());
         var slowness = now.find(Problem::isSlowness);
         if ((slowness == null) != (before.find(Problem::isSlowness) == null)) {
             member.listener().onEvent(new MemberEvent.DegradationChanged(slowness));

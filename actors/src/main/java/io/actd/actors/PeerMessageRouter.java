@@ -1,7 +1,5 @@
 package io.actd.actors;
 
-import static java.util.Objects.requireNonNull;
-
 import io.actd.actors.api.HealthReport;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.PeerConnections;
@@ -53,11 +51,11 @@ final class PeerMessageRouter implements PeerListener {
         switch (message) {
             case PeerMessage.Raft raft -> {
                 connections.recordRaftMessage();
-                if (accepts(raft.message())) to.raftNode.tell(new RaftNode.Receive(raft.message()));
+                if (accepts(raft.message())) to.raftNode().tell(new RaftNode.Receive(raft.message()));
             }
             case PeerMessage.RepeatedProposal(var proposal, long batchId) ->
-                to.raftNode.tell(new RaftNode.ProposalResent(proposal, batchId));
-            case PeerMessage.SnapshotChunk chunk -> to.receiver.tell(new SnapshotReceiver.Chunk(chunk));
+                to.raftNode().tell(new RaftNode.ProposalResent(proposal, batchId));
+            case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
             case PeerMessage.Protobuf other -> route(other, to);
         }
     }
@@ -69,15 +67,17 @@ final class PeerMessageRouter implements PeerListener {
             case ALIVE -> onAlive(peer, in.getAlive(), to);
             case LEAVING -> onLeaving(peer, in.getLeaving(), to);
             case PROPOSALS_REJECTED ->
-                to.raftNode.tell(new RaftNode.ProposalsRejected(in.getTerm(), in.getProposalsRejected()));
-            case SNAPSHOT_ACK -> to.raftNode.tell(new RaftNode.SnapshotAcknowledged(peer, in.getSnapshotAck()));
+                to.raftNode().tell(new RaftNode.ProposalsRejected(in.getTerm(), in.getProposalsRejected()));
+            case SNAPSHOT_ACK -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(peer, in.getSnapshotAck()));
             case LEADER_REQUEST, LEADER_RESPONSE, LEADER_BATCH ->
-                to.forwarder.tell(new LeaderForwarder.FromPeer(peer, in));
-            case HASH_REQUEST -> to.corruptionChecker.tell(new CorruptionChecker.Requested(peer, in.getHashRequest()));
-            case HASH_MISMATCH -> to.corruptionChecker.tell(new CorruptionChecker.Outvoted());
-            case RECORD_REQUEST -> requireNonNull(to.repairer).tell(new StoreRepairer.Requested(message));
-            case STATUS_REQUEST, REPORT_REQUEST -> to.queries.onRequest(message);
-            case STATUS_RESPONSE, REPORT_RESPONSE, HASH_RESPONSE, RECORD_RESPONSE -> to.queries.onResponse(message);
+                to.requests().forwarder().tell(new LeaderForwarder.FromPeer(peer, in));
+            case HASH_REQUEST ->
+                to.corruptionChecker().tell(new CorruptionChecker.Requested(peer, in.getHashRequest()));
+            case HASH_MISMATCH -> to.corruptionChecker().tell(new CorruptionChecker.Outvoted());
+            case RECORD_REQUEST -> to.repairer().tell(new StoreRepairer.Requested(message));
+            case STATUS_REQUEST, REPORT_REQUEST -> to.requests().queries().onRequest(message);
+            case STATUS_RESPONSE, REPORT_RESPONSE, HASH_RESPONSE, RECORD_RESPONSE ->
+                to.requests().queries().onResponse(message);
             default -> throw new IllegalArgumentException("no actor handles " + in.getBodyCase());
         }
     }
@@ -85,16 +85,16 @@ final class PeerMessageRouter implements PeerListener {
     private void onLeaving(long peer, PeerProto.Leaving leaving, MemberActors to) {
         member.listener().onEvent(new MemberEvent.PeerLeft(leaving));
         connections.recordShutdown(peer);
-        to.raftNode.tell(new RaftNode.PeerLeft(peer));
+        to.raftNode().tell(new RaftNode.PeerLeft(peer));
     }
 
     private void onAlive(long peer, PeerProto.Alive alive, MemberActors to) {
         if (!alive.getVersion().isEmpty()) connections.recordVersion(peer, ServerVersion.parse(alive.getVersion()));
-        to.peerList.introduce(new PeerAddress(peer, alive.getPeerUrlsList()));
+        to.requests().peerList().introduce(new PeerAddress(peer, alive.getPeerUrlsList()));
         connections.recordHealth(peer, HealthReport.decode(alive.getHealth()));
-        to.delayMonitor.tell(new DelayMonitor.Reported(peer, alive.getHealth()));
+        to.delayMonitor().tell(new DelayMonitor.Reported(peer, alive.getHealth()));
         if (alive.getRevisionsCount() > 0) {
-            to.corruptionChecker.tell(new CorruptionChecker.Revisions(peer, alive.getRevisionsMap()));
+            to.corruptionChecker().tell(new CorruptionChecker.Revisions(peer, alive.getRevisionsMap()));
         }
     }
 
@@ -111,7 +111,7 @@ final class PeerMessageRouter implements PeerListener {
     @Override
     public void onUnreachable(long peer) {
         var to = actors;
-        if (to != null) to.raftNode.tell(new RaftNode.PeerUnreachable(peer));
+        if (to != null) to.raftNode().tell(new RaftNode.PeerUnreachable(peer));
     }
 
     @Override
@@ -119,7 +119,7 @@ final class PeerMessageRouter implements PeerListener {
         connections.recordShutdown(peer);
         var to = actors;
         if (to == null) return;
-        to.raftNode.tell(
+        to.raftNode().tell(
                 new RaftNode.PeerDown(new Event.PeerDown(peer, member.voters().prefersAnotherLeader())));
     }
 
@@ -127,7 +127,7 @@ final class PeerMessageRouter implements PeerListener {
     public void onUnsent(PeerMessage message) {
         var to = actors;
         if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal)) {
-            to.raftNode.tell(new RaftNode.ProposalUnsent(proposal));
+            to.raftNode().tell(new RaftNode.ProposalUnsent(proposal));
         }
     }
 
@@ -136,7 +136,7 @@ final class PeerMessageRouter implements PeerListener {
         var to = actors;
         if (to == null) return;
         member.publish(reachability);
-        to.onReachabilityChanged.run();
+        to.onReachabilityChanged().run();
     }
 
     @Override
