@@ -20,9 +20,7 @@ import io.actd.actors.member.MembershipController;
 import io.actd.actors.supervision.ActorFailedException;
 import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.wal.WalExtension;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -136,7 +134,10 @@ public final class Member {
     private final TimerScheduler<Command> timers;
     private final MemberDependencies dependencies;
     private final Consumer<Report> owner;
-    private final AtomicReference<ServiceStatus> status = new AtomicReference<>(ServiceStatus.INITIAL);
+
+    /** Only this actor writes it. It lacks the fault of the store, which {@link #status()} adds. */
+    private volatile ServiceStatus published = ServiceStatus.INITIAL;
+
     private MemberConfig config;
     private @Nullable ActorRef<StartDriver.Command> startDriver;
     private @Nullable CompletableFuture<MemberFiles> files;
@@ -293,11 +294,11 @@ public final class Member {
     }
 
     private ServiceStatus status() {
-        return running == null ? Objects.requireNonNull(status.get()) : running.facade().serviceStatus();
+        return running == null ? published : running.facade().serviceStatus();
     }
 
     private void publish(UnaryOperator<ServiceStatus> change) {
-        status.set(change.apply(status()));
+        published = change.apply(published);
         owner.accept(new StatusChanged(status()));
     }
 
@@ -314,7 +315,7 @@ public final class Member {
 
     private MemberFacade openFiles() {
         owner.accept(new Opening(config));
-        var facade = new MemberFacade(config, dependencies, context, status);
+        var facade = new MemberFacade(config, dependencies, context, () -> published);
         var blocking = context.getSystem().dispatchers().lookup(StoreFlusher.DISPATCHER);
         files = CompletableFuture.supplyAsync(
                 () -> MemberFiles.open(config, dependencies, blocking, facade::header), blocking);

@@ -8,7 +8,6 @@ import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.PeerConnections;
-import io.actd.actors.api.Problem;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
@@ -16,6 +15,7 @@ import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.applier.StoreFault;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.cluster.ReconfigurationChecks;
 import io.actd.actors.dispatch.EventLoop;
@@ -51,8 +51,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -86,6 +86,7 @@ final class MemberFacade implements MemberApi {
     private final MemoryBudgets memory;
     private final RequestIdGenerator requestIds;
     final PendingResponses pending;
+    final StoreFault storeFault = new StoreFault();
     private final Executor blockingExecutor;
 
     private final PeerConnections connections;
@@ -95,7 +96,9 @@ final class MemberFacade implements MemberApi {
     private final MemberConfig config;
     private final ActorRef<Member.Command> member;
     private final Scheduler scheduler;
-    private final AtomicReference<ServiceStatus> serviceStatus;
+
+    /** Reads what the {@link Member} has published, which never has a fault of the store. */
+    private final Supplier<ServiceStatus> published;
 
     private final List<Runnable> fitnessListeners = new CopyOnWriteArrayList<>();
     /** The reads that have neither run nor failed, in whichever queue or mailbox they wait. */
@@ -108,17 +111,16 @@ final class MemberFacade implements MemberApi {
     private volatile @Nullable RequestActors actors;
     private volatile Reachability reachability = Reachability.NONE;
 
-    private volatile @Nullable Problem storeFault;
     private volatile boolean closed;
 
     MemberFacade(
             MemberConfig config,
             MemberDependencies dependencies,
             ActorContext<Member.Command> context,
-            AtomicReference<ServiceStatus> serviceStatus) {
+            Supplier<ServiceStatus> published) {
         this.member = context.getSelf();
         this.scheduler = context.getSystem().scheduler();
-        this.serviceStatus = serviceStatus;
+        this.published = published;
         var environment = dependencies.environment();
         this.memberId = config.self().getID();
         this.clock = environment.clock();
@@ -158,19 +160,10 @@ final class MemberFacade implements MemberApi {
         return reachability;
     }
 
-    void publishStoreFault(@Nullable Problem fault) {
-        storeFault = fault;
-    }
-
-    /**
-     * Returns the published status with the current fault of the store. Any thread may find the store corrupt, and
-     * nothing may be served from it while the applier has not heard of that.
-     */
     @Override
     public ServiceStatus serviceStatus() {
-        var published = Objects.requireNonNull(serviceStatus.get());
-        var fault = state().isCorrupt() ? Problem.CORRUPT : storeFault;
-        return fault == published.storeFault() ? published : published.withStoreFault(fault);
+        var fault = storeFault.of(state());
+        return fault == null ? published.get() : published.get().withStoreFault(fault);
     }
 
     void notifyFitnessListeners() {

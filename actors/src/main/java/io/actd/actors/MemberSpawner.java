@@ -3,7 +3,6 @@ package io.actd.actors;
 import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.OperationTimer;
-import io.actd.actors.api.Problem;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.applier.ApplierDependencies;
@@ -52,7 +51,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Spawns and wires the actors of one member, as children of the guardian.
@@ -221,12 +219,8 @@ final class MemberSpawner {
         guardian.tell(new Member.Published());
     }
 
-    /**
-     * Publishes the fault of the store, or its end, on the applier's thread. The calls that it completes next must
-     * already see the new status.
-     */
-    private void onStoreChanged(@Nullable Problem fault) {
-        facade.publishStoreFault(fault);
+    /** Runs on the applier's thread. */
+    private void onStoreChanged() {
         guardian.tell(new Member.StoreChanged());
         startedRepairer.thenAccept(repairer -> repairer.tell(new StoreRepairer.Check()));
     }
@@ -280,6 +274,7 @@ final class MemberSpawner {
                 environment,
                 dependencies.metrics(),
                 facade.listener(),
+                facade.storeFault,
                 this::onStoreChanged);
     }
 

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether a member serves, and why not. Calls, health checks and the responses to peers all read this one value.
  *
+ * <p>Only the {@code Member} publishes it. The fault of the store is not published with it, but looked up whenever the
+ * status is read, so that it takes effect immediately.
+ *
  * @param caughtUp whether the member has applied everything that was committed before it started
  * @param notReadyReason why it is not safe yet to restart the next member of a rollout; empty if it is safe
  * @param storeFault why the store cannot be used (ADR 25), or null. The fitness shows a change a moment later

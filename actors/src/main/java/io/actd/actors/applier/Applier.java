@@ -159,6 +159,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     private final ActorRef<Report> owner;
     private final StateMachine machine;
     private final StateView state;
+    private final StoreFault fault;
     private final PendingResponses pending;
     private final Clock clock;
     private final MemoryBudgets memory;
@@ -177,8 +178,6 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     /** Whether the next flush should begin as soon as it can. */
     private boolean flushDue;
 
-    private @Nullable Problem fault;
-
     private Applier(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
@@ -189,6 +188,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         this.owner = owner;
         this.machine = dependencies.machine();
         this.state = machine.view();
+        this.fault = dependencies.storeFault();
         this.pending = dependencies.pending();
         this.clock = dependencies.environment().clock();
         this.memory = dependencies.environment().memory();
@@ -248,14 +248,14 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     private void onCheckStore() {
         if (state.isCorrupt()) setFault(Problem.CORRUPT);
-        else if (fault == Problem.CORRUPT) setFault(null);
+        else if (fault.found() == Problem.CORRUPT) setFault(null);
         applyCommitted();
     }
 
     private void setFault(@Nullable Problem found) {
-        if (found == fault) return;
-        fault = found;
-        dependencies.onStoreChanged().accept(found);
+        if (found == fault.found()) return;
+        fault.set(found);
+        dependencies.onStoreChanged().run();
         boolean lost = found == Problem.CORRUPT || found == Problem.AWAITS_INSTALL;
         owner.tell(lost ? new StoreLost(state.appliedIndex()) : new StoreRecovered());
     }
@@ -399,7 +399,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         if (flush instanceof Held) flush = new Idle();
         // The flusher first finishes any flush in progress, which still writes to the replaced store.
         flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
-        if (fault == null) dependencies.onStoreChanged().accept(null);
+        if (fault.found() == null) dependencies.onStoreChanged().run();
         else setFault(null);
         dependencies.watchHub().tell(new WatchHub.Restored(state.store().revision()));
         owner.tell(new AppliedTo(state.appliedIndex(), state.membership()));

@@ -3,17 +3,14 @@ package io.actd.actors.applier;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.OperationTimer;
-import io.actd.actors.api.Problem;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.watch.WatchActivity;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.environment.Environment;
 import io.actd.statemachine.StateMachine;
 import java.time.Duration;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The collaborators of the {@link Applier}.
@@ -23,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param pending the local requests that wait for their entries
  * @param readExecutor runs reads whose index is applied
  * @param flushInterval see {@code MemberConfig}
- * @param onStoreChanged receives the store's fault whenever that changes or a snapshot is installed, before any waiting
- *     call continues
+ * @param onStoreChanged runs after {@code storeFault} has changed, or a snapshot was installed
  */
 public record ApplierDependencies(
         StateMachine machine,
@@ -40,4 +36,5 @@ public record ApplierDependencies(
         Environment environment,
         MemberMetrics metrics,
         MemberListener listener,
-        Consumer<@Nullable Problem> onStoreChanged) {}
+        StoreFault storeFault,
+        Runnable onStoreChanged) {}

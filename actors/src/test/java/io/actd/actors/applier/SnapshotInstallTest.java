@@ -112,7 +112,8 @@ class SnapshotInstallTest {
                         environment,
                         MemberMetrics.NONE,
                         event -> {},
-                        fault -> {}),
+                        new StoreFault(),
+                        () -> {}),
                 owner.ref()));
     }
 
