@@ -9,7 +9,6 @@ import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest.CommandCase;
@@ -41,21 +40,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only the {@code RaftNode} sends to it. The proposal limit also bounds the entries queued here. Applied records
  * accumulate in the store's write buffer, which the {@link StoreFlusher} writes to disk after the flush interval, or
- * sooner if it exceeds {@link #FLUSH_BYTES} or something waits for it. Applying pauses while a slow disk keeps
- * {@link LogMemory#UNFLUSHED} exhausted. Entries may arrive before they are in the local WAL. A flush then waits here
- * until they are (ADR 24). An entry that needs damaged data waits for a repair or a snapshot (ADR 25). Any other
- * failure fails the {@code RaftNode}.
+ * sooner if the {@link FlushScheduler} asks for it. Applying pauses while a slow disk keeps {@link LogMemory#UNFLUSHED}
+ * exhausted. An entry that needs damaged data waits for a repair or a snapshot (ADR 25). Any other failure fails the
+ * {@code RaftNode}.
  */
 public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     /** The dispatcher for this actor, which blocks. */
     public static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.applier-dispatcher");
 
     private static final Logger log = LoggerFactory.getLogger(Applier.class);
-
-    /**
-     * Small enough that buffered records are released before the garbage collector promotes them to the old generation.
-     */
-    static final long FLUSH_BYTES = 1 << 20;
 
     /** Entries applied before their responses are sent. Keeps the latency of the first clients in a large batch low. */
     private static final int BATCH_ENTRIES = 64;
@@ -141,20 +134,6 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     /** An installed snapshot may contain the commands of these pending requests, which are then never applied here. */
     public record ResponsesMayBeLost(List<Long> requestIds) implements Report {}
 
-    /** How far the one flush that may be in progress has come. */
-    private sealed interface FlushState {}
-
-    private record Idle() implements FlushState {}
-
-    /**
-     * The flush waits until the WAL has its entries.
-     *
-     * @param pausesApplying true after a canceled flush, so that large commands cannot cancel one flush after another
-     */
-    private record Held(StoreFlusher.Flush flush, boolean pausesApplying) implements FlushState {}
-
-    private record Writing() implements FlushState {}
-
     private final ApplierDependencies dependencies;
     private final ActorRef<Report> owner;
     private final StateMachine machine;
@@ -162,8 +141,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     private final StoreFault fault;
     private final PendingResponses pending;
     private final Clock clock;
-    private final MemoryBudgets memory;
-    private final MemoryBudgets.Pool unflushed;
+    private final FlushScheduler flushes;
     private final ActorRef<StoreFlusher.Command> flusher;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private final ArrayDeque<ReadAt> waitingReads = new ArrayDeque<>();
@@ -173,10 +151,6 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     /** The index of the last entry in a timed {@link Apply}. */
     private long timedIndex;
-
-    private FlushState flush = new Idle();
-    /** Whether the next flush should begin as soon as it can. */
-    private boolean flushDue;
 
     private Applier(
             ActorContext<Command> context,
@@ -191,8 +165,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         this.fault = dependencies.storeFault();
         this.pending = dependencies.pending();
         this.clock = dependencies.environment().clock();
-        this.memory = dependencies.environment().memory();
-        this.unflushed = memory.of(LogMemory.UNFLUSHED);
+        this.flushes = new FlushScheduler(dependencies, context.getSelf(), owner);
         this.term = state.appliedTerm();
         this.flusher = dependencies.flusher();
     }
@@ -228,11 +201,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
                     return onMessage(install);
                 }
                 case ReadAt read -> waitingReads.add(read);
-                case StoreFlushed done -> {
-                    dependencies.flushTimer().stop();
-                    flush = new Idle();
-                }
-
+                case StoreFlushed done -> flushes.onFlushed();
                 case Command superseded -> {} // the snapshot has all entries, and is durable
             }
             return Behaviors.same();
@@ -268,30 +237,17 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     private void applyCommitted() {
         while (!committed.isEmpty()
-                && !mustWaitForFlush()
+                && !flushes.pausesApplying()
                 && !timers.isTimerActive(new Retry())
                 && !state.isCorrupt()) {
             applyBatch();
             releaseReads();
-            recordMemory();
-            flushIfDue();
+            flushes.recordMemory();
+            flushes.flushIfDue();
             if (!timers.isTimerActive(new FlushDue())) {
                 timers.startSingleTimer(new FlushDue(), dependencies.flushInterval());
             }
         }
-    }
-
-    private void recordMemory() {
-        unflushed.setUsedBytes(state.store().backend().bufferedBytes());
-        memory.onStateChanged();
-    }
-
-    private boolean mustWaitForFlush() {
-        return switch (flush) {
-            case Idle idle -> false;
-            case Held held -> held.pausesApplying() || unflushed.isFull();
-            case Writing writing -> unflushed.isFull();
-        };
     }
 
     /**
@@ -338,8 +294,19 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
             // The Raft core waits for every conf change, even one that had no effect (thesis §4.1).
             if (entry.type() == Entry.Type.CONF_CHANGE) changed = state.membership();
             // A compaction begins after the next flush, and a new member needs a snapshot that lists it.
-            flushDue |= applied.compacted() || changed != null;
+            if (applied.compacted() || changed != null) flushes.request();
         }
+        publish(events, leaseChanges, compactedBefore);
+        if (timed || changed != null) owner.tell(new AppliedTo(state.appliedIndex(), changed));
+        completions.forEach(Runnable::run);
+        if (state.appliedTerm() > term) {
+            term = state.appliedTerm();
+            owner.tell(new TermStarted(term));
+        }
+    }
+
+    /** Tells the watch hub and the lessor what a batch has changed. */
+    private void publish(List<RevisionEvents> events, List<LeaseChange> leaseChanges, long compactedBefore) {
         if (dependencies.watchActivity().onApplied(events)) {
             dependencies.watchHub().tell(new WatchHub.Published(events));
         }
@@ -347,12 +314,6 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
             dependencies.watchHub().tell(new WatchHub.Compacted());
         }
         if (!leaseChanges.isEmpty()) dependencies.lessor().tell(new Lessor.Changed(leaseChanges));
-        if (timed || changed != null) owner.tell(new AppliedTo(state.appliedIndex(), changed));
-        completions.forEach(Runnable::run);
-        if (state.appliedTerm() > term) {
-            term = state.appliedTerm();
-            owner.tell(new TermStarted(term));
-        }
     }
 
     private ApplyResult apply(Entry entry) {
@@ -396,7 +357,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         var replaced = machine.install(snapshot.state());
         dependencies.listener().onEvent(new MemberEvent.SnapshotInstalled(wasCorrupt));
         term = state.appliedTerm();
-        if (flush instanceof Held) flush = new Idle();
+        flushes.onStoreReplaced();
         // The flusher first finishes any flush in progress, which still writes to the replaced store.
         flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
         if (fault.found() == null) dependencies.onStoreChanged().run();
@@ -446,45 +407,20 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
                 "flushed-not-beyond-applied",
                 flushed.snapshot().index(),
                 state.appliedIndex());
-        dependencies.flushTimer().stop();
-        flush = new Idle();
-        recordMemory();
+        flushes.onFlushed();
+        flushes.recordMemory();
         owner.tell(new StoreDurable(flushed.snapshot()));
         resume();
     }
 
     private void onFlushDue() {
         timers.cancel(new FlushDue());
-        flushDue = true;
+        flushes.request();
         resume();
     }
 
     private void resume() {
-        flushIfDue();
+        flushes.flushIfDue();
         applyCommitted();
-    }
-
-    private void flushIfDue() {
-        if (flush instanceof Held held && held.flush().batch().isCanceled()) flush = beginFlush(true);
-        else if (flush instanceof Idle && (flushDue || unflushed.usedBytes() > FLUSH_BYTES)) flush = beginFlush(false);
-        if (flush instanceof Held held && isPersisted(held.flush().snapshot())) {
-            flusher.tell(held.flush());
-            dependencies.flushTimer().start();
-            flush = new Writing();
-        }
-    }
-
-    private FlushState beginFlush(boolean pausesApplying) {
-        flushDue = false;
-        var applied = machine.snapshotMetadata();
-        var batch = machine.beginFlush(() -> isPersisted(applied));
-        if (batch == null) return new Idle();
-        if (!isPersisted(applied)) owner.tell(new AwaitPersisted(applied.index()));
-        return new Held(new StoreFlusher.Flush(batch, applied, getContext().getSelf()), pausesApplying);
-    }
-
-    /** Returns whether the WAL durably has all entries up to this one. Thread-safe. */
-    private boolean isPersisted(SnapshotMetadata applied) {
-        return applied.index() <= dependencies.persistedIndex().getAsLong();
     }
 }
