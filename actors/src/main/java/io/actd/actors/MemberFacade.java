@@ -3,10 +3,8 @@ package io.actd.actors;
 import com.google.protobuf.Message;
 import io.actd.actors.api.Ask;
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.api.MemberCounter;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
-import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
@@ -90,7 +88,6 @@ final class MemberFacade implements MemberApi {
     private final Executor blockingExecutor;
 
     private final PeerConnections connections;
-    private final MemberMetrics metrics;
     private final MemberListener listener;
     private final @Nullable ReconfigurationChecks checks;
     private final MemberConfig config;
@@ -127,7 +124,6 @@ final class MemberFacade implements MemberApi {
         this.memory = environment.memory();
         this.connections =
                 new PeerConnections(clock, config.electionTimeout().multipliedBy(DISCONNECT_ELECTION_TIMEOUTS));
-        this.metrics = dependencies.metrics();
         this.listener = dependencies.listener();
         this.checks = config.reconfiguration().strict() ? new ReconfigurationChecks(memberId, connections) : null;
         this.config = config;
@@ -173,10 +169,6 @@ final class MemberFacade implements MemberApi {
     @Override
     public void watch(ActorRef<?> actor) {
         member.tell(new Member.Watch(actor));
-    }
-
-    void unwatch(ActorRef<?> actor) {
-        member.tell(new Member.Unwatch(actor));
     }
 
     @Override
@@ -261,18 +253,6 @@ final class MemberFacade implements MemberApi {
         }
     }
 
-    /** Promotes a learner; only the leader may do this. */
-    void promote(long learner, ResponseCallback callback) {
-        proposeChange(new MemberChange.Promote(learner), ResponseCallback.of(callback::isAbandoned, outcome -> {
-            switch (outcome) {
-                case Outcome.Success ok -> metrics.count(MemberCounter.LEARNERS_PROMOTED, 1);
-                case Outcome.Failure failure ->
-                    metrics.learnerNotPromoted(failure.error().text());
-            }
-            callback.complete(outcome);
-        }));
-    }
-
     @Override
     public void leases(ResponseCallback callback) {
         actors().lessor().tell(new Lessor.ListLeases(callback));
@@ -283,7 +263,8 @@ final class MemberFacade implements MemberApi {
         actors().forwarder().tell(new LeaderForwarder.Forward(request.build(), callback));
     }
 
-    private void proposeChange(MemberChange change, ResponseCallback callback) {
+    /** Checks a change on this member, and proposes it. Only the leader may do this with a promotion. */
+    void proposeChange(MemberChange change, ResponseCallback callback) {
         var error =
                 checks == null ? null : checks.check(change, state().members().all());
         if (error != null) callback.complete(Outcome.failure(error));

@@ -116,7 +116,7 @@ final class MemberSpawner {
                 new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
         this.walTimer = new OperationTimer(environment.clock());
         this.flushTimer = new OperationTimer(environment.clock());
-        this.routes = new PeerMessageRouter(facade);
+        this.routes = new PeerMessageRouter(facade, guardian);
         this.peers = dependencies.network().open(context, identity, routes);
     }
 
@@ -180,8 +180,8 @@ final class MemberSpawner {
     }
 
     private ActorRef<LeaderForwarder.Command> spawnForwarder(ActorRef<Lessor.Command> lessor) {
-        var forwarding =
-                new LeaderForwarder.Dependencies(facade, facade::promote, lessor, peers, config, environment.clock());
+        var forwarding = new LeaderForwarder.Dependencies(
+                facade, facade::proposeChange, lessor, peers, config, environment.clock(), dependencies.metrics());
         return spawnRestarting(LeaderForwarder.create(forwarding), "forwarder");
     }
 

@@ -30,12 +30,14 @@ import org.jspecify.annotations.Nullable;
 final class PeerMessageRouter implements PeerListener {
 
     private final MemberFacade member;
+    private final ActorRef<Member.Command> guardian;
     private final PeerConnections connections;
 
     private volatile @Nullable MemberActors actors;
 
-    PeerMessageRouter(MemberFacade member) {
+    PeerMessageRouter(MemberFacade member, ActorRef<Member.Command> guardian) {
         this.member = member;
+        this.guardian = guardian;
         this.connections = member.connections();
     }
 
@@ -146,11 +148,11 @@ final class PeerMessageRouter implements PeerListener {
 
     @Override
     public void onActorStarted(ActorRef<?> actor) {
-        member.watch(actor);
+        guardian.tell(new Member.Watch(actor));
     }
 
     @Override
     public void onActorStopping(ActorRef<?> actor) {
-        member.unwatch(actor);
+        guardian.tell(new Member.Unwatch(actor));
     }
 }

@@ -3,6 +3,9 @@ package io.actd.actors.forwarding;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberCounter;
+import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadTask.Origin;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.TransferReason;
@@ -106,15 +109,16 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
     /**
      * What the forwarder uses of its member.
      *
-     * @param promoter is called on the leader with the ID of a learner to promote
+     * @param proposeChange checks and proposes a change on this member, without forwarding it
      */
     public record Dependencies(
             MemberApi member,
-            BiConsumer<Long, ResponseCallback> promoter,
+            BiConsumer<MemberChange, ResponseCallback> proposeChange,
             ActorRef<Lessor.Command> lessor,
             PeerTransport peers,
             MemberConfig config,
-            Clock clock) {}
+            Clock clock,
+            MemberMetrics metrics) {}
 
     /** A batch of this size is small enough to be exempt from the byte limit of a busy channel. */
     private static final int MAX_BATCH = 48;
@@ -381,9 +385,22 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
                 lessor.tell(new Lessor.TimeToLive(request.getLeaseTimeToLive().getID(), origin, callback));
             case MOVE_LEADER ->
                 member.transferLeadership(request.getMoveLeader().getTargetID(), TransferReason.REQUESTED, callback);
-            case MEMBER_PROMOTE ->
-                dependencies.promoter().accept(request.getMemberPromote().getID(), callback);
+            case MEMBER_PROMOTE -> promote(request.getMemberPromote().getID(), callback);
             case REQUEST_NOT_SET -> callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
         }
+    }
+
+    /** Proposes the promotion of a learner, and counts its outcome. */
+    private void promote(long learner, ResponseCallback callback) {
+        var metrics = dependencies.metrics();
+        var counting = ResponseCallback.of(callback::isAbandoned, outcome -> {
+            switch (outcome) {
+                case Outcome.Success ok -> metrics.count(MemberCounter.LEARNERS_PROMOTED, 1);
+                case Outcome.Failure failure ->
+                    metrics.learnerNotPromoted(failure.error().text());
+            }
+            callback.complete(outcome);
+        });
+        dependencies.proposeChange().accept(new MemberChange.Promote(learner), counting);
     }
 }
