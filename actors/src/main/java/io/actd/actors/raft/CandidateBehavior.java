@@ -13,7 +13,7 @@ final class CandidateBehavior extends RoleBehavior {
         switch (command) {
             case RaftNode.Propose(var proposal) -> driver.batcher().hold(proposal);
             case RaftNode.Tick tick -> driver.tick();
-            case RaftNode.Shared shared -> driver.on(shared);
+            case RaftNode.Shared common -> shared.handle(common);
             case RaftNode.ProposalUnsent ofEarlierTerm -> {}
             case RaftNode.ForLeader late -> {}
         }

@@ -32,7 +32,7 @@ final class FollowerBehavior extends RoleBehavior {
             when rejected.rejection().getResend() -> forwarded.resendAll(driver.nanoTime());
             case RaftNode.FromApplier report -> onApplierReport(report);
             case RaftNode.Tick tick -> onTick();
-            case RaftNode.Shared shared -> driver.on(shared);
+            case RaftNode.Shared common -> shared.handle(common);
             case RaftNode.ForLeader late -> {}
         }
     }
@@ -49,7 +49,7 @@ final class FollowerBehavior extends RoleBehavior {
 
     private void onApplierReport(RaftNode.FromApplier message) {
         if (message.report() instanceof Applier.ResponsesMayBeLost) forwarded.resendAll(driver.nanoTime());
-        driver.on(message);
+        shared.handle(message);
     }
 
     private void onTick() {

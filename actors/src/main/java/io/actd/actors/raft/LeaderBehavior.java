@@ -63,7 +63,7 @@ final class LeaderBehavior extends RoleBehavior {
             case RaftNode.FromWalReader read -> driver.feed(read.read());
             case RaftNode.DelayedMessagesDue due -> coalescer.sendDue();
             case RaftNode.Tick tick -> driver.tick();
-            case RaftNode.Shared shared -> driver.on(shared);
+            case RaftNode.Shared common -> shared.handle(common);
             case RaftNode.ProposalUnsent ofEarlierTerm -> {}
         }
         if (!ignoredFollowers.isEmpty() && driver.status().isLeader()) requestResends();

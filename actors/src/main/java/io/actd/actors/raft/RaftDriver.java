@@ -1,8 +1,6 @@
 package io.actd.actors.raft;
 
-import com.google.common.collect.Sets;
 import io.actd.actors.api.LogMemory;
-import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.Applier;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -13,16 +11,12 @@ import io.actd.protocol.Outcome;
 import io.actd.raft.Effect;
 import io.actd.raft.Entry;
 import io.actd.raft.Event;
-import io.actd.raft.Message;
 import io.actd.raft.Raft;
 import io.actd.raft.RecoveredState;
 import io.actd.raft.SnapshotMetadata;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the Raft core and turns the {@link RaftNode}'s messages into events for it. After each event it publishes the
- * status, and passes the effects to the {@link RoleBehavior} of the core's role. It holds only what outlives a role.
+ * Owns the Raft core, and runs the events that the {@link RaftNode}'s behaviors feed to it. After each event it
+ * publishes the status, and passes the effects to the {@link RoleBehavior} of the core's role. It holds only what
+ * outlives a role.
  */
 final class RaftDriver {
     private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
@@ -117,39 +112,6 @@ final class RaftDriver {
         campaignIfAlone();
     }
 
-    /** Handles the commands that are the same in every role. */
-    void on(RaftNode.Shared command) {
-        switch (command) {
-            case RaftNode.Receive receive -> onReceive(receive.message());
-            case RaftNode.Read read -> requests.reads.add(read);
-            case RaftNode.ProposalsRejected rejected -> requests.onRejectedByLeader(rejected);
-            case RaftNode.PeerUnreachable unreachable -> feed(new Event.PeerUnreachable(unreachable.peer()));
-            case RaftNode.PeerDown(var down) -> onPeerDown(down);
-            case RaftNode.PeerLeft left -> requests.onTransferEnded(left.peer(), false);
-            case RaftNode.SubmitBatch submit -> submitBatch();
-            case RaftNode.ProposeInTerm propose -> onProposeInTerm(propose);
-            case RaftNode.ChangeMembers change -> onChangeMembers(change);
-            case RaftNode.TransferLeadership transfer -> onTransferLeadership(transfer);
-            case RaftNode.FindMembersWithEntry find -> find.replyTo().tell(membersWithEntry(find.index()));
-            case RaftNode.FromWalWriter(WalWriter.Persisted persisted) -> onPersisted(persisted.batchId());
-            case RaftNode.FromWalWriter(WalWriter.Recovered again) ->
-                throw new IllegalStateException("WAL was recovered twice");
-            case RaftNode.FromApplier(Applier.AppliedTo applied) -> onApplied(applied);
-            case RaftNode.FromApplier(Applier.TermStarted started) -> requests.onTermStarted(started.term());
-            case RaftNode.FromApplier(Applier.StoreDurable durable) -> onStoreDurable(durable.snapshot());
-            case RaftNode.FromApplier(Applier.AwaitPersisted(long index)) -> {
-                awaitedIndex = index;
-                notifyIfPersisted();
-            }
-            case RaftNode.FromApplier(Applier.ResponsesMayBeLost(var ids)) -> requests.onResponsesMayBeLost(ids);
-            case RaftNode.FromApplier(Applier.IndexReleased released) -> installer.open();
-            case RaftNode.FromApplier(Applier.StoreLost(long index)) -> feed(new Event.StoreLost(index));
-            case RaftNode.FromApplier(Applier.StoreRecovered recovered) -> onStoreRecovered();
-            case RaftNode.FromReceiver from -> feed(installer.onOpenResponse(from.response()));
-            case RaftNode.ToApplier(var message) -> applier.tell(message);
-        }
-    }
-
     /** Runs one event through the core; does nothing for null. */
     void feed(@Nullable Event event) {
         if (event == null) return;
@@ -207,6 +169,12 @@ final class RaftDriver {
         };
     }
 
+    /** Notifies the applier once the WAL durably holds this index. It replaces an earlier request. */
+    void awaitPersisted(long index) {
+        awaitedIndex = index;
+        notifyIfPersisted();
+    }
+
     private void notifyIfPersisted() {
         if (status.persistedIndex() < awaitedIndex) return;
         awaitedIndex = Long.MAX_VALUE;
@@ -223,34 +191,6 @@ final class RaftDriver {
         if (raft().membership().isLoneVoter(dependencies.memberId()) && raft().leader() == 0) {
             feed(new Event.Campaign());
         }
-    }
-
-    private Set<Long> membersWithEntry(long index) {
-        var membership = raft().membership();
-        return Sets.union(membership.voters(), membership.learners()).stream()
-                .filter(member -> raft().matchIndex(member).orElse(-1) >= index)
-                .collect(Collectors.toUnmodifiableSet());
-    }
-
-    // ---- peer messages
-
-    private void onReceive(Message message) {
-        if (message instanceof Message.TimeoutNow) onCampaign(message.term() + 1, true);
-        if (message instanceof Message.RequestVote vote && !vote.preVote()) {
-            onCampaign(vote.term(), vote.leadershipTransfer());
-        }
-        feed(new Event.Receive(message));
-    }
-
-    private void onPeerDown(Event.PeerDown down) {
-        if (down.peer() != status().leader()) return;
-        dependencies.listener().onEvent(new MemberEvent.LeaderDown());
-        feed(down);
-    }
-
-    private void onCampaign(long term, boolean isTransfer) {
-
-        dependencies.listener().onEvent(new MemberEvent.ElectionStarted(term, isTransfer));
     }
 
     // ---- client requests
@@ -272,7 +212,7 @@ final class RaftDriver {
         return batcher().hasBatch() && !raft().isHandingOver();
     }
 
-    private void submitBatch() {
+    void submitBatch() {
         batchScheduled = false;
         if (!status().hasLeader()) return;
         if (canSubmitProposals()) {
@@ -280,14 +220,6 @@ final class RaftDriver {
             if (!proposals.isEmpty()) feed(new Event.Propose(Entry.Type.NORMAL, proposals));
         }
         if (requests.reads.hasBatch()) feed(requests.reads.takeBatch());
-    }
-
-    private void onProposeInTerm(RaftNode.ProposeInTerm propose) {
-        if (status().isLeader() && status().term() == propose.term()) {
-            feed(new Event.Propose(Entry.Type.NORMAL, List.of(propose.command())));
-        } else {
-            batcher().reject(propose.command(), EtcdError.LEADER_CHANGED);
-        }
     }
 
     /** Queues a membership change and submits the next one. May be called before {@link #start}. */
@@ -314,7 +246,7 @@ final class RaftDriver {
 
     // ---- WAL, applier and snapshots
 
-    private void onPersisted(long batchId) {
+    void onPersisted(long batchId) {
         var batch = wal.onPersisted(batchId);
         batch.thenSend.forEach(role::send);
         if (batch.snapshot != null) compactor.onSaved(batch.snapshot);
@@ -337,13 +269,9 @@ final class RaftDriver {
         submitNextConfChange();
     }
 
-    private void onStoreDurable(SnapshotMetadata snapshot) {
+    void onStoreDurable(SnapshotMetadata snapshot) {
         feed(compactor.compactEvent(snapshot));
         compactor.saveIfDue(snapshot, raft().retainAfterIndex(), raft().membershipIndex());
-    }
-
-    private void onStoreRecovered() {
-        if (raft().isStoreLost()) feed(new Event.StoreRecovered());
     }
 
     // ---- time

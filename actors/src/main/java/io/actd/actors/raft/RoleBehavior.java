@@ -20,11 +20,13 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
         permits FollowerBehavior, CandidateBehavior, LeaderBehavior {
     final RaftDriver driver;
     final RaftNodeDependencies dependencies;
+    final SharedCommandHandler shared;
 
     RoleBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context);
         this.driver = driver;
         this.dependencies = driver.dependencies;
+        this.shared = new SharedCommandHandler(driver);
     }
 
     @Override
@@ -38,7 +40,7 @@ abstract sealed class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Com
         return RaftNode.failWithChild(signal, driver.applier);
     }
 
-    /** Handles a message, and passes whatever all roles have in common to {@link RaftDriver#on}. */
+    /** Handles a message, and passes whatever all roles have in common to {@link #shared}. */
     abstract void handle(RaftNode.Command command);
 
     /**
