@@ -71,29 +71,44 @@ final class CheckOptions {
     /** Returns the check's definition, or null if the flags define no check. */
     @Nullable
     ObjectNode toJson() {
+        requireCompatibleFlags();
         var json = JsonNodeFactory.instance.objectNode();
-        if (Stream.of(http != null, tcp, grpc).filter(given -> given).count() > 1) {
-            throw badArguments("--http, --tcp and --grpc exclude each other");
-        }
-        if (grpcService != null && !grpc) throw badArguments("--grpc-service needs --grpc");
-        if (!headers.isEmpty() && http == null) throw badArguments("--header needs --http");
-        boolean secure = tls || tlsSkipVerify || tlsServerName != null;
-        if (tcp && secure) throw badArguments("TLS needs --http or --grpc");
         if (http != null) putHttp(json.put("type", "http"), http);
         else if (tcp || grpc) json.put("type", tcp ? "tcp" : "grpc");
         if (grpcService != null) json.put("service", grpcService);
         if (target != null) json.put("target", requireAddress(target));
         if (!headers.isEmpty()) putHeaders(json.putObject("headers"));
-        if (secure) json.put("tls", true);
+        putTls(json);
+        putSchedule(json);
+        if (json.isEmpty()) return null;
+        if (!json.has("type")) throw badArguments("the flags of a check need --http, --tcp or --grpc");
+        return json;
+    }
+
+    private void requireCompatibleFlags() {
+        if (Stream.of(http != null, tcp, grpc).filter(given -> given).count() > 1) {
+            throw badArguments("--http, --tcp and --grpc exclude each other");
+        }
+        if (grpcService != null && !grpc) throw badArguments("--grpc-service needs --grpc");
+        if (!headers.isEmpty() && http == null) throw badArguments("--header needs --http");
+        if (tcp && usesTls()) throw badArguments("TLS needs --http or --grpc");
+    }
+
+    private boolean usesTls() {
+        return tls || tlsSkipVerify || tlsServerName != null;
+    }
+
+    private void putTls(ObjectNode json) {
+        if (usesTls()) json.put("tls", true);
         if (tlsServerName != null) json.put("tls_server_name", tlsServerName);
         if (tlsSkipVerify) json.put("tls_skip_verify", true);
+    }
+
+    private void putSchedule(ObjectNode json) {
         if (interval != null) putDuration(json, "interval", interval, "1s", "24h");
         if (timeout != null) putDuration(json, "timeout", timeout, "10ms", "30s");
         if (successThreshold != null) putThreshold(json, "success", successThreshold);
         if (failureThreshold != null) putThreshold(json, "failure", failureThreshold);
-        if (json.isEmpty()) return null;
-        if (!json.has("type")) throw badArguments("the flags of a check need --http, --tcp or --grpc");
-        return json;
     }
 
     private static String requireAddress(String text) {
