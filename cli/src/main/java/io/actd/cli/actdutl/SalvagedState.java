@@ -9,6 +9,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.KeySlice;
+import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RequestOp;
@@ -24,6 +25,7 @@ import io.actd.statemachine.restore.StoreBuilder;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the entries of a WAL to a store with lost values, and tracks the keys for which that may give another result
@@ -69,7 +71,12 @@ final class SalvagedState {
             applyNoOp(entry.term());
             return;
         }
-        var written = machine.apply(entry).events();
+        updateUncertain(command, machine.apply(entry).events());
+        flushIfFull();
+    }
+
+    /** Notes which keys an applied command has made uncertain, or certain again. */
+    private void updateUncertain(InternalRaftRequest command, @Nullable RevisionEvents written) {
         if (diverged && command.getPutOptions().getSequential() && written != null) {
             written.events().forEach(event -> uncertain.add(event.getKv().getKey()));
         } else if (diverged && written == null && command.hasPut()) {
@@ -77,7 +84,6 @@ final class SalvagedState {
         } else if (command.hasPut() && !command.getPut().getIgnoreValue()) {
             uncertain.remove(command.getPut().getKey());
         }
-        flushIfFull();
     }
 
     /** Notes the keys of an entry that the store may or may not have applied. */

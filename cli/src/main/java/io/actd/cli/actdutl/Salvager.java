@@ -104,25 +104,29 @@ record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long
             report.onWarning("the WAL ends abruptly after entry " + wal.lastIndex()
                     + ". Unless a crash caused that, the last writes may be lost, and their keys are unknown");
         }
-        long applied = main == null ? 0 : ConsistentIndex.read(main).index();
         var copier = new RevisionCopier(store);
-        if (wal.isCompleteAfter(0) && wal.lastIndex() >= applied) {
+        if (wal.isCompleteAfter(0) && wal.lastIndex() >= appliedIndex(main)) {
             return replay(new SalvagedState(store, copier), old, wal);
         }
         if (old == null) {
             throw CommandException.error(
                     source.dataDir() + " has neither a store nor a complete WAL: restore a backup");
         }
+        return fillFromStore(store, copier, old, main, wal);
+    }
 
+    /** Copies what is left of the old store. Without a usable main database, only the keys survive. */
+    private SalvagedState fillFromStore(
+            StoreBuilder store, RevisionCopier copier, DamagedStore old, @Nullable Backend main, DamagedWal wal)
+            throws IOException {
+        long applied = appliedIndex(main);
         var watermark = main == null ? null : SplitBackend.Watermark.read(main);
         var revisions = old.openRevisions(watermark != null && watermark.stored() ? watermark.newest() : null);
-        var compaction = revisions.records().get(Bucket.CLUSTER, SplitBackend.COMPACTION);
-        long compacted = compaction == null ? 0 : RevisionKeys.main(compaction);
+        long compacted = compactedRevision(revisions.records(), Bucket.CLUSTER);
         // Damage in its log takes the main database back in time. It can catch up only with the entries and the
         // revisions since then.
         if (main != null && watermark != null && (applied >= wal.snapshotIndex() || wal.isCompleteAfter(applied))) {
-            var scheduled = main.get(Bucket.META, SplitBackend.COMPACTION);
-            long accepted = scheduled == null ? 0 : RevisionKeys.main(scheduled);
+            long accepted = compactedRevision(main, Bucket.META);
             if (compacted <= Math.max(accepted, RevisionCopier.revisionOf(watermark.newest()))) {
                 if (!wal.isCompleteAfter(applied)) {
                     acceptStale("the WAL in " + source.wal() + " is missing or damaged, and the store ends at entry "
@@ -141,6 +145,16 @@ record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long
         var salvaged = new SalvagedState(store, copier);
         wal.forEachAfter(wal.snapshotIndex(), salvaged::compare);
         return salvaged;
+    }
+
+    private static long appliedIndex(@Nullable Backend main) {
+        return main == null ? 0 : ConsistentIndex.read(main).index();
+    }
+
+    /** Returns the revision of the last compaction that this database has recorded, or 0. */
+    private static long compactedRevision(Backend database, Bucket bucket) {
+        var compaction = database.get(bucket, SplitBackend.COMPACTION);
+        return compaction == null ? 0 : RevisionKeys.main(compaction);
     }
 
     private static void copyMain(Backend main, StoreBuilder store) {
