@@ -13,6 +13,7 @@ import io.actd.protocol.join.JoinRejection;
 import io.actd.protocol.join.JoinRejection.Kind;
 import io.actd.protocol.join.JoinRequest;
 import io.actd.protocol.join.ProcessFlags;
+import io.actd.raft.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -163,14 +164,7 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
             var alive = checkGone(other, leader);
             if (alive != null) return alive;
         }
-        // A voter whose address was reused may only be restarting elsewhere, so it keeps its grace period.
-        long lostId = predecessors.stream()
-                .limit(1)
-                .filter(other -> other.getName().equals(sender.getName())
-                        || !table.membership().isVoter(other.getID()))
-                .mapToLong(Member::getID)
-                .findFirst()
-                .orElse(0);
+        long lostId = findLost(predecessors, sender, table.membership());
         if (Objects.equals(table.disks().get(lostId), 0L)) return propose(leader, new MemberChange.Bind(lostId, disk));
         if (lostId != 0 && !sender.getReplaceLostDisks()) {
             return reject(
@@ -187,6 +181,23 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
         for (var other : predecessors) {
             if (other.getID() != lostId && sharesUrl(other, sender)) return releaseUrls(other, sender, leader);
         }
+        return proposeJoin(sender, disk, lostId, leader);
+    }
+
+    /**
+     * Returns the ID of the member that the sender replaces, or 0. A voter whose address was reused may only be
+     * restarting elsewhere, so it keeps its grace period.
+     *
+     * @param predecessors the members with the sender's name or one of its URLs, the one with its name first
+     */
+    private static long findLost(List<Member> predecessors, ProcessFlags sender, Membership membership) {
+        if (predecessors.isEmpty()) return 0;
+        var first = predecessors.getFirst();
+        return first.getName().equals(sender.getName()) || !membership.isVoter(first.getID()) ? first.getID() : 0;
+    }
+
+    /** Proposes to add the sender as a learner, in place of the member {@code lostId} unless that is 0. */
+    private @Nullable JoinRejection proposeJoin(ProcessFlags sender, long disk, long lostId, MemberApi leader) {
         var replica = Member.newBuilder()
                 .setID(disk)
                 .setName(sender.getName())

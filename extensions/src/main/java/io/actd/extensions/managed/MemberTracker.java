@@ -122,20 +122,11 @@ final class MemberTracker {
         boolean down = silent || !status.getReachable();
         if (down || (reported && unfit)) seen.unstableNanos = now;
 
-        var flags = EnumSet.noneOf(Flag.class);
-        if (membership.isVoter(id)) flags.add(Flag.VOTER);
+        var flags = flagsFromLeader(managed, id, name);
+        flags.addAll(flagsFromReport(status));
         if (reported && !silent) flags.add(Flag.RESPONDING);
-        if (member.voters().isSlow(id)) flags.add(Flag.SLOW);
         if (down) flags.add(Flag.DOWN);
         if (caughtUp) flags.add(Flag.CAUGHT_UP);
-        if (status.getAppliedIndex() >= membershipIndex) flags.add(Flag.KNOWS_MEMBERSHIP);
-        if (status.getStarting()) flags.add(Flag.STARTING);
-        if (status.getStopping()) flags.add(Flag.STOPPING);
-        if (status.getAwaitsHandover()) flags.add(Flag.WAITING_TO_STOP);
-        if (managed.getDrainedList().contains(name)) flags.add(Flag.DRAINING);
-        if (ManagedTable.replacesLostDisk(managed, id)) flags.add(Flag.REPLACES_LOST_DISK);
-        if (member.reachability().isReachable(id)) flags.add(Flag.REACHABLE);
-        if (member.reachability().isOutdated(id)) flags.add(Flag.OUTDATED);
         return new MemberView(
                 id,
                 name,
@@ -144,6 +135,28 @@ final class MemberTracker {
                 Duration.ofNanos(silent ? now - seen.responsiveNanos : 0),
                 Duration.ofNanos(now - seen.unstableNanos),
                 failures(managed, name));
+    }
+
+    /** Returns what this leader knows about a member without asking it. */
+    private EnumSet<Flag> flagsFromLeader(ManagedMembership managed, long id, String name) {
+        var flags = EnumSet.noneOf(Flag.class);
+        if (membership.isVoter(id)) flags.add(Flag.VOTER);
+        if (member.voters().isSlow(id)) flags.add(Flag.SLOW);
+        if (managed.getDrainedList().contains(name)) flags.add(Flag.DRAINING);
+        if (ManagedTable.replacesLostDisk(managed, id)) flags.add(Flag.REPLACES_LOST_DISK);
+        if (member.reachability().isReachable(id)) flags.add(Flag.REACHABLE);
+        if (member.reachability().isOutdated(id)) flags.add(Flag.OUTDATED);
+        return flags;
+    }
+
+    /** Returns what a member has reported about itself. */
+    private EnumSet<Flag> flagsFromReport(MemberStatus status) {
+        var flags = EnumSet.noneOf(Flag.class);
+        if (status.getAppliedIndex() >= membershipIndex) flags.add(Flag.KNOWS_MEMBERSHIP);
+        if (status.getStarting()) flags.add(Flag.STARTING);
+        if (status.getStopping()) flags.add(Flag.STOPPING);
+        if (status.getAwaitsHandover()) flags.add(Flag.WAITING_TO_STOP);
+        return flags;
     }
 
     private int failures(ManagedMembership managed, String name) {
