@@ -87,19 +87,33 @@ public enum ProtectedKey {
         var name = text(kv.getKey());
         if (!isCandidate(name)) return null;
         var value = text(kv.getValue().substring(0, Math.min(kv.getValue().size(), MAX_VALUE_BYTES)));
-        boolean leased = kv.getLease() != 0;
         if (PekkoKeys.isJournal(name)) return JOURNAL;
         if (name.contains("state/") && STATE_VALUE.matcher(value).lookingAt()) return DURABLE_STATE;
         if (has(name, PROJECTION_KEY) && OFFSET.matcher(value).matches()) return PROJECTION;
-        if (has(name, CLUSTER_ID_KEY) && has(value, ENDS_WITH_UUID)) return PEKKO_CLUSTER;
-        if (leased && has(name, NODE_KEY)) return PEKKO_CLUSTER;
-        if (leased && isNamedAfter(kv.getLease(), name)) return LOCK;
-        if (leased && (name.contains("lease/") || name.contains("loan/")) && has(value, ENDS_WITH_UUID)) return LOCK;
-        if (has(name, QUEUE_KEY)) return QUEUE;
-        // The counter of a queue grows by one with each put.
-        if (name.endsWith("/last") && value.equals(Long.toString(kv.getVersion()))) return QUEUE;
-        if (name.equals("compact_rev_key") || (value.startsWith("k8s") && has(name, KUBERNETES_KEY))) return KUBERNETES;
+        if (isPekkoCluster(name, value, kv.getLease())) return PEKKO_CLUSTER;
+        if (isLock(name, value, kv.getLease())) return LOCK;
+        if (isQueue(name, value, kv.getVersion())) return QUEUE;
+        if (isKubernetes(name, value)) return KUBERNETES;
         return null;
+    }
+
+    private static boolean isPekkoCluster(String name, String value, long lease) {
+        return (has(name, CLUSTER_ID_KEY) && has(value, ENDS_WITH_UUID)) || (lease != 0 && has(name, NODE_KEY));
+    }
+
+    private static boolean isLock(String name, String value, long lease) {
+        if (lease == 0) return false;
+        return isNamedAfter(lease, name)
+                || ((name.contains("lease/") || name.contains("loan/")) && has(value, ENDS_WITH_UUID));
+    }
+
+    private static boolean isQueue(String name, String value, long version) {
+        // The counter of a queue grows by one with each put.
+        return has(name, QUEUE_KEY) || (name.endsWith("/last") && value.equals(Long.toString(version)));
+    }
+
+    private static boolean isKubernetes(String name, String value) {
+        return name.equals("compact_rev_key") || (value.startsWith("k8s") && has(name, KUBERNETES_KEY));
     }
 
     /**
