@@ -114,20 +114,31 @@ final class RecordParser {
         long ttl = leased ? Math.min(ownTtl, ttlSeconds) : ownTtl;
         var hostText = fields.getOrDefault("host", "");
         var host = hostText.isEmpty() ? null : host(hostText, ttl);
+        var records = coreDnsRecords(fields, host, ttl);
+        int strip = number(fields, "targetstrip", 0, MAX_UINT16);
+        return withTarget(withAncestors(name, records, host, strip), host);
+    }
+
+    /** Returns the records that a value of CoreDNS defines, which are at least one. */
+    private List<Rdata> coreDnsRecords(Map<String, String> fields, @Nullable Host host, long ttl) {
         int port = number(fields, "port", 0, MAX_UINT16);
         var text = fields.getOrDefault("text", "");
         boolean mail = Boolean.parseBoolean(fields.get("mail"));
-
         var records = new ArrayList<Rdata>(2);
-        // A resolver that had cached an alias would look for the MX record at its target.
-        if (host != null && !(mail && host.record().type() == Type.CNAME)) records.add(host.record());
-        if (host != null && mail) records.add(mx(host, fields));
-        if (host != null && port != 0) records.add(srv(host, port, fields));
+        if (host != null) {
+            // A resolver that had cached an alias would look for the MX record at its target.
+            if (!mail || host.record().type() != Type.CNAME) records.add(host.record());
+            if (mail) records.add(mx(host, fields));
+            if (port != 0) records.add(srv(host, port, fields));
+        }
         if (!text.isEmpty()) records.add(txt(text, ttl));
         if (records.isEmpty()) throw new IllegalArgumentException("the value has neither host nor text");
+        return records;
+    }
 
+    /** Returns the name and its ancestors up to the origin, each with the records that it owns or inherits. */
+    private List<Owner> withAncestors(Name name, List<Rdata> records, @Nullable Host host, int strip) {
         var owners = new ArrayList<>(List.of(new Owner(name, records)));
-        int strip = number(fields, "targetstrip", 0, MAX_UINT16);
         var inherited = records.stream().map(Rdata::asInherited).toList();
         var withoutAlias =
                 inherited.stream().filter(record -> record.type() != Type.CNAME).toList();
@@ -139,7 +150,7 @@ final class RecordParser {
             boolean takesAlias = !apex && host != null && !host.name().equals(ancestor);
             owners.add(new Owner(ancestor, own ? records : takesAlias ? inherited : withoutAlias));
         }
-        return withTarget(owners, host);
+        return owners;
     }
 
     /**
