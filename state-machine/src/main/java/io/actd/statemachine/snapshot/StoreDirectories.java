@@ -88,11 +88,7 @@ public final class StoreDirectories {
                 store = open(name);
                 if (matchesWal(store, wal)) {
                     boolean keepsNewest = unreadable == null && !name.equals(names.getLast());
-                    if (keepsNewest) pendingIndex = indexOf(names.getLast());
-                    for (var other : names) {
-                        boolean pending = keepsNewest && other.equals(names.getLast());
-                        if (!other.equals(name) && !pending) delete(other);
-                    }
+                    deleteOthers(names, name, keepsNewest);
                     return store;
                 }
                 LOG.info("store {} does not match the WAL", parent.resolve(name));
@@ -108,6 +104,14 @@ public final class StoreDirectories {
         }
         if (unreadable != null) throw unreadable;
         return open(names.getFirst());
+    }
+
+    /** Deletes all stores but the active one. The newest one becomes the pending store instead, if it is kept. */
+    private void deleteOthers(List<String> names, String active, boolean keepsNewest) {
+        if (keepsNewest) pendingIndex = indexOf(names.getLast());
+        for (var name : keepsNewest ? names.subList(0, names.size() - 1) : names) {
+            if (!name.equals(active)) delete(name);
+        }
     }
 
     /**
