@@ -166,11 +166,8 @@ public final class RecordBlock {
             int from = mismatch < 0 ? nextKey.length : mismatch;
             int to = nextKey.length;
             while (nextKey.length == key.length && to > from && key[to - 1] == nextKey[to - 1]) to--;
-            int flags =
-                    nextKey.length != key.length || from != firstChanged || to - from != changedBytes ? HAS_SHAPE : 0;
-            if (pointer.isInline()) flags |= IS_INLINE;
-            else if (pointer.file() != file || pointer.offset() < endOffset) flags |= HAS_FILE | HAS_GAP;
-            else if (pointer.offset() > endOffset) flags |= HAS_GAP;
+            boolean sameShape = nextKey.length == key.length && from == firstChanged && to - from == changedBytes;
+            int flags = (sameShape ? 0 : HAS_SHAPE) | locationFlags(pointer);
 
             buffer.put((byte) flags);
             if ((flags & HAS_SHAPE) != 0) {
@@ -190,6 +187,13 @@ public final class RecordBlock {
             key = nextKey;
             firstChanged = from;
             changedBytes = to - from;
+        }
+
+        /** Returns the flags that say where a value is, relative to the end of the last one. */
+        private int locationFlags(BlobPointer pointer) {
+            if (pointer.isInline()) return IS_INLINE;
+            if (pointer.file() != file || pointer.offset() < endOffset) return HAS_FILE | HAS_GAP;
+            return pointer.offset() > endOffset ? HAS_GAP : 0;
         }
 
         /** Advances to the next record; returns false if there is none. */

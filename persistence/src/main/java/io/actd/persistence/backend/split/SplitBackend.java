@@ -101,6 +101,18 @@ public final class SplitBackend implements Backend {
             return batch;
         }
 
+        /** Returns the watermark after these changes of revisions. */
+        Watermark after(WriteBatch revisions) {
+            var key = newest;
+            boolean exists = stored;
+            for (var record : revisions.mutations()) {
+                if (Arrays.compareUnsigned(record.key(), key) < 0) continue;
+                key = record.key();
+                exists = record.value() != null;
+            }
+            return new Watermark(key, exists);
+        }
+
         boolean covers(byte[] key) {
             return Arrays.compareUnsigned(key, newest) <= 0;
         }
@@ -268,18 +280,13 @@ public final class SplitBackend implements Backend {
         if (mayHaveOrphans) deleteOrphans();
         var revisionsPart = new WriteBatch();
         var mainPart = new WriteBatch();
-        var newest = watermark.newest;
-        boolean stored = watermark.stored;
         for (var record : batch.mutations()) {
             (record.bucket() == Bucket.KEY ? revisionsPart : mainPart)
                     .mutations()
                     .add(record);
-            if (record.bucket() != Bucket.KEY || Arrays.compareUnsigned(record.key(), newest) < 0) continue;
-            newest = record.key();
-            stored = record.value() != null;
         }
-        var next = new Watermark(newest, stored);
-        if (stored != watermark.stored || !watermark.covers(newest)) next.addTo(mainPart);
+        var next = watermark.after(revisionsPart);
+        if (next.stored != watermark.stored || !watermark.covers(next.newest)) next.addTo(mainPart);
         // Otherwise a crash between the two writes would look like corruption.
         if (deletesNewest(revisionsPart)) {
             main.write(new Watermark(watermark.newest, false).addTo(new WriteBatch()), true);
@@ -292,7 +299,7 @@ public final class SplitBackend implements Backend {
         failpoints.hit("backend-after-revisions");
         if (!mainPart.isEmpty() || syncsEarlier) main.write(mainPart, sync);
         watermark = next;
-        if (!readable.covers(newest)) readable = next;
+        if (!readable.covers(next.newest)) readable = next;
         unsynced = !sync;
     }
 
