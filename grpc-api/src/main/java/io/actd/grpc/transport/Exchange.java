@@ -180,19 +180,28 @@ abstract class Exchange {
         // The handler would need a stream to read the failure of a body, which is too expensive during an overload.
         var rejection = admitted.head.isGrpc() && admitted.isUnary() ? body.rejection() : null;
         if (rejection != null || ((!body.isComplete() || body.isDiscarding()) && !tryReserveStreamMemory())) {
-            body.discard();
-            lifetime.releaseAdmitted();
-            admitted.recordUnserved(true);
-            var status = (rejection != null ? rejection : RpcException.noMemory()).status();
-            var response = GrpcResponses.failed(status);
-            respond(admitted.head.isGrpc() ? response : Exchanges.withRetryHint(response.withStatus(429), status));
+            respondUnserved(admitted, rejection != null ? rejection : RpcException.noMemory());
             return;
         }
         // The call of a stream starts without its body, and records the failure itself.
         if (body.rejection() != null && admitted.isUnary()) admitted.recordUnserved(true);
+        callHandler(admitted, hasMemory && body.receivedBytes() > MAX_DECODED_ON_LOOP_BYTES);
+    }
+
+    /** Responds with an error, without calling the handler. */
+    private void respondUnserved(Admission admitted, RpcException reason) {
+        body.discard();
+        lifetime.releaseAdmitted();
+        admitted.recordUnserved(true);
+        var status = reason.status();
+        var response = GrpcResponses.failed(status);
+        respond(admitted.head.isGrpc() ? response : Exchanges.withRetryHint(response.withStatus(429), status));
+    }
+
+    /** Calls the handler, and sends its response. A large request is decoded outside the event loop. */
+    private void callHandler(Admission admitted, boolean large) {
         var origin = connection.origin(admitted.sender, lifetime.afterQueuing(admitted.queuedNanos()));
         try {
-            boolean large = hasMemory && body.receivedBytes() > MAX_DECODED_ON_LOOP_BYTES;
             var request = admitted.head.toRequest(template(), origin, admitted.route, body::entity);
             var response = large
                     ? callOffLoop(request)
