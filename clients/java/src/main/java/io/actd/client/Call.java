@@ -445,6 +445,28 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         return running.isEmpty() ? Action.RESULT_LOST : Action.FAIL_OVER;
     }
 
+    private synchronized void recordFailure(Attempt attempt, Status status, Action action) {
+        if (action == Action.OUTCOME_UNKNOWN || action == Action.RESULT_LOST) mayBeExecuted = true;
+        // An attempt that the deadline cut short knows less than the one before it.
+        if (attempt.abandoned && !attempt.sent) failures.putIfAbsent(attempt.endpoint.url, attempt.reason(status));
+        else failures.put(attempt.endpoint.url, attempt.reason(status));
+    }
+
+    /**
+     * Decides what follows a failed attempt, given the other attempts of this call.
+     *
+     * @param action what the status alone calls for
+     */
+    private synchronized Action decide(Attempt attempt, Status status, Action action) {
+        if (action != Action.LOGIN && action != Action.REJECTED) return action;
+        if (action == Action.LOGIN && calls.authToken().isEnabled() && ++logins <= MAX_LOGINS) {
+            tried.remove(attempt.endpoint);
+            return Action.LOGIN;
+        }
+        if (!isWrite()) return Action.REJECTED;
+        return attempt.sentId != null ? onRejectedWithId(status) : onRejectedWithoutId(status);
+    }
+
     private void onAttemptClosed(Attempt attempt, Status status, Metadata trailers) {
         var pushback = Pushback.of(status, trailers);
         var action = attempt.sent ? ErrorClassifier.classify(status) : Action.FAIL_OVER;
@@ -454,17 +476,8 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         synchronized (this) {
             running.remove(attempt);
             last = running.isEmpty();
-            if (action == Action.OUTCOME_UNKNOWN || action == Action.RESULT_LOST) mayBeExecuted = true;
-            // An attempt that the deadline cut short knows less than the one before it.
-            if (attempt.abandoned && !attempt.sent) failures.putIfAbsent(attempt.endpoint.url, attempt.reason(status));
-            else failures.put(attempt.endpoint.url, attempt.reason(status));
-            if (action == Action.LOGIN && (!calls.authToken().isEnabled() || ++logins > MAX_LOGINS)) {
-                action = Action.REJECTED;
-            }
-            if (action == Action.REJECTED && isWrite()) {
-                action = attempt.sentId != null ? onRejectedWithId(status) : onRejectedWithoutId(status);
-            }
-            if (action == Action.LOGIN) tried.remove(attempt.endpoint);
+            recordFailure(attempt, status, action);
+            action = decide(attempt, status, action);
             timedOut = phase == Phase.TIMED_OUT;
         }
         if (isDone()) return;
