@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>The heartbeats that confirm a read go immediately only to the voters that have confirmed the last one. The
  *       others are dropped if those respond in time.
  * </ul>
+ *
+ * <p>This is not part of the core's {@code Progress}, for two reasons. The delay is a small fraction of a tick, which
+ * is the only time that the core knows. And the core records the indices that it has asked to send, so that it asks
+ * only once, whereas this class records those that have left.
  */
 final class MessageCoalescer {
     /**
