@@ -83,13 +83,7 @@ final class MemberFitness {
      * @return whether the member has found a problem, so that the verdict can change with time alone
      */
     boolean update(@Nullable Measurement measurement) {
-        switch (measurement) {
-            case Measurement.Progress found -> progress = found;
-            case Measurement.Space found -> space = found;
-            case Measurement.Damage found -> damage = found;
-            case null -> {}
-        }
-        if (damage != null && damage.store() != member.state().store().damage()) damage = null;
+        remember(measurement);
         var own = own();
         var voters = member.voters();
         var before = verdict;
@@ -108,6 +102,17 @@ final class MemberFitness {
             changeAlarm();
         }
         return !own.found().isEmpty();
+    }
+
+    /** Keeps the latest measurement of each kind, except that of a store which has been replaced. */
+    private void remember(@Nullable Measurement measurement) {
+        switch (measurement) {
+            case Measurement.Progress found -> progress = found;
+            case Measurement.Space found -> space = found;
+            case Measurement.Damage found -> damage = found;
+            case null -> {}
+        }
+        if (damage != null && damage.store() != member.state().store().damage()) damage = null;
     }
 
     private FitnessPolicy.Own own() {

@@ -290,11 +290,15 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
             }
             if (applied.events() != null) events.add(applied.events());
             leaseChanges.addAll(applied.leaseChanges());
-            if (applied.compacted()) flusher.tell(new StoreFlusher.CompactionAccepted(entry.index()));
+            if (applied.compacted()) {
+                flusher.tell(new StoreFlusher.CompactionAccepted(entry.index()));
+                flushes.request(); // the compaction begins after the next flush
+            }
             // The Raft core waits for every conf change, even one that had no effect (thesis §4.1).
-            if (entry.type() == Entry.Type.CONF_CHANGE) changed = state.membership();
-            // A compaction begins after the next flush, and a new member needs a snapshot that lists it.
-            if (applied.compacted() || changed != null) flushes.request();
+            if (entry.type() == Entry.Type.CONF_CHANGE) {
+                changed = state.membership();
+                flushes.request(); // a new member needs a snapshot that lists it
+            }
         }
         publish(events, leaseChanges, compactedBefore);
         if (timed || changed != null) owner.tell(new AppliedTo(state.appliedIndex(), changed));
