@@ -14,8 +14,6 @@ import io.actd.actors.health.Measurement;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
-import io.actd.actors.member.MemberRemovedException;
-import io.actd.actors.member.MemberReplacedException;
 import io.actd.actors.member.MembershipController;
 import io.actd.actors.supervision.ActorFailedException;
 import io.actd.actors.supervision.Supervision;
@@ -241,11 +239,11 @@ public final class Member {
     private Behavior<Command> whileOpen(MemberActors actors, Command command) {
         return switch (command) {
             case PrepareStop(var replyTo)
-            when status().caughtUp() -> stopping(actors, shutdown(actors).prepare(), new StopPrepared(replyTo));
-            case Stop() -> stopping(actors, shutdown(actors).finish(), new Leave());
+            when status().caughtUp() -> stopping(actors, actors.shutdown().prepare(), new StopPrepared(replyTo));
+            case Stop() -> stopping(actors, actors.shutdown().finish(), new Leave());
             case Removed() when exitCause == null -> onRemoved(actors);
             case FromStartDriver(StartDriver.Rejected(var stop))
-            when stop.cause() == Cause.REMOVED -> exit(exitCause == null ? removal() : exitCause);
+            when stop.cause() == Cause.REMOVED -> exit(exitCause == null ? MemberRemoval.report(config) : exitCause);
             case RoleChanged(var raft) -> onRoleChanged(actors, raft);
             case Measured(var measurement) -> judge(measurement);
             case StoreChanged() -> judge(null);
@@ -336,11 +334,6 @@ public final class Member {
         return actors;
     }
 
-    private MemberShutdown shutdown(MemberActors actors) {
-        return new MemberShutdown(
-                actors.facade(), context.getSelf(), dependencies.extensions().controller(), config);
-    }
-
     /** Has the store compared with those of the peers before the member serves (spec OP-101). */
     private Behavior<Command> checkStore(MemberActors actors) {
         var replyTo = context.messageAdapter(Boolean.class, StoreChecked::new);
@@ -371,29 +364,14 @@ public final class Member {
         return Behaviors.same();
     }
 
-    /**
-     * Begins the stop of a member that has applied its own removal (spec OP-58). A member whose peer URLs another one
-     * has taken fails instead, so that its process can rejoin with an empty disk.
-     */
+    /** Begins the stop of a member that has applied its own removal. */
     private Behavior<Command> onRemoved(MemberActors actors) {
-        var ownUrls = actors.requests().peerList().ownPeerUrls();
-        boolean replaced = !config.reconfiguration().autoJoin()
-                && actors.facade().state().members().all().stream()
-                        .anyMatch(other -> other.getPeerURLsList().equals(ownUrls));
-        exitCause = replaced ? logFatal(new MemberReplacedException()) : removal();
+        exitCause = MemberRemoval.reportApplied(config, actors);
         return stopping(
                 actors, MemberShutdown.delay(config.heartbeat().multipliedBy(REMOVAL_GRACE_TICKS)), new Leave());
     }
 
-    private MemberRemovedException removal() {
-        var cause = new MemberRemovedException();
-        if (config.reconfiguration().autoJoin()) return cause; // the owner decides whether it joins again
-        log.atError().addKeyValue("error", cause.getMessage()).log("server error");
-        log.atWarn().addKeyValue("data-dir", config.dataDir()).log("data-dir used by this member must be removed");
-        return cause;
-    }
-
-    private static Throwable logFatal(Throwable cause) {
+    static Throwable logFatal(Throwable cause) {
         log.error("stopping the member after a fatal error", cause);
         return cause;
     }

@@ -23,6 +23,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 record MemberActors(
         MemberFacade facade,
+        MemberShutdown shutdown,
         PeerTransport peers,
         RequestActors requests,
         ActorRef<SnapshotReceiver.Command> receiver,

@@ -143,11 +143,13 @@ final class MemberSpawner {
         var repairer = spawnRepairer(raftNode);
         startedRepairer.complete(repairer);
         var delayMonitor = spawnDelayMonitor();
-        var onReachabilityChanged = dependencies.extensions().controller().start(facade, config, this::spawnRestarting);
+        var controller = dependencies.extensions().controller();
+        var onReachabilityChanged = controller.start(facade, config, this::spawnRestarting);
         spawnSpaceMonitor(flusher, snapshots.room());
         var publisher = spawnRestarting(AttributePublisher.create(facade, config, this::onPublished), "publisher");
         var actors = new MemberActors(
                 facade,
+                new MemberShutdown(facade, guardian, controller, config),
                 peers,
                 requests,
                 receiver,
