@@ -294,12 +294,17 @@ public final class SplitBackend implements Backend {
 
         if (revisionsPart.mutations().stream().anyMatch(record -> record.value() == null)) addCompaction(revisionsPart);
 
+        writeInOrder(revisionsPart, mainPart, sync);
+        watermark = next;
+        if (!readable.covers(next.newest)) readable = next;
+    }
+
+    /** Writes the revisions first, because the main database commits them. A sync covers the earlier writes too. */
+    private void writeInOrder(WriteBatch revisionsPart, WriteBatch mainPart, boolean sync) {
         boolean syncsEarlier = sync && unsynced;
         if (!revisionsPart.isEmpty() || syncsEarlier) revisions.write(revisionsPart, sync);
         failpoints.hit("backend-after-revisions");
         if (!mainPart.isEmpty() || syncsEarlier) main.write(mainPart, sync);
-        watermark = next;
-        if (!readable.covers(next.newest)) readable = next;
         unsynced = !sync;
     }
 
