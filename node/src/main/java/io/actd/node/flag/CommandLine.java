@@ -38,13 +38,17 @@ public final class CommandLine {
             set(settings, named, value);
         }
         if (i < args.size()) throw new ConfigException("\"" + args.get(i) + "\" is not a valid flag");
+        requireOneNamePerFlag(settings);
+        return settings;
+    }
+
+    private static void requireOneNamePerFlag(FlagValues settings) throws ConfigException {
         for (var used : settings.usedNames) {
             if (settings.isOverridden(used)) {
                 throw new ConfigException("cannot set --" + used.name() + " and --" + used.flag()
                         + " at the same time, please use --" + used.flag() + " only");
             }
         }
-        return settings;
     }
 
     /** Returns the arguments for the log, in which the value of a password flag is hidden. */
