@@ -16,6 +16,7 @@ import io.actd.protocol.peer.PeerProto.MemberReport;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The checks of the cluster as a whole. */
 record ClusterChecks(Diagnosis cluster, Findings found) {
@@ -121,11 +122,25 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
 
     private void massDelete(MassDelete delete) {
         var prefix = delete.prefix() == null ? null : printableStart(delete.prefix());
+        found.add(
+                        "mass-delete",
+                        delete.keys() + " keys were deleted"
+                                + (prefix == null || prefix.isEmpty() ? "" : " under " + prefix))
+                .setEvidence(evidence(delete))
+                .setAdvice(advice(delete, prefix))
+                .addCommands(command(delete, prefix));
+    }
+
+    private String evidence(MassDelete delete) {
         var revisions = delete.lastRevision() == delete.afterRevision() + 1
                 ? "in revision " + delete.lastRevision()
                 : "in the revisions " + (delete.afterRevision() + 1) + " to " + delete.lastRevision();
         var age = duration(Math.max(0, cluster.unixMillis() - delete.unixMillis()));
-        var flags = (delete.journal() ? "--by-revision --from " : "--to ") + delete.afterRevision() + " --deletes-only";
+        return "They were deleted " + revisions + (delete.unixMillis() == 0 ? "" : ", " + age + " ago")
+                + ". The store now has " + count(cluster.status().getKeys(), "key") + ".";
+    }
+
+    private static String advice(MassDelete delete, @Nullable String prefix) {
         var remedy = delete.journal()
                 ? "Some belong to a Pekko journal, whose offsets an undo cannot restore. If this was a"
                         + " mistake, stop the application, and restore a backup of the cluster to revision "
@@ -134,19 +149,15 @@ record ClusterChecks(Diagnosis cluster, Findings found) {
                 : "If this was a mistake, undo it before the next compaction, which may be an automatic"
                         + " one. The command changes no key that exists. It also brings back older keys that were"
                         + " deleted later, so read its preview before you confirm.";
+        return remedy + " If the delete was intended, this warning ends with the next compaction."
+                + (prefix == null ? " Only a user who may read the prefix sees it here." : "");
+    }
+
+    private static String command(MassDelete delete, @Nullable String prefix) {
+        var flags = (delete.journal() ? "--by-revision --from " : "--to ") + delete.afterRevision() + " --deletes-only";
         var argument = prefix == null ? "PREFIX" : quoted(prefix);
-        found.add(
-                        "mass-delete",
-                        delete.keys() + " keys were deleted"
-                                + (prefix == null || prefix.isEmpty() ? "" : " under " + prefix))
-                .setEvidence("They were deleted " + revisions + (delete.unixMillis() == 0 ? "" : ", " + age + " ago")
-                        + ". The store now has " + count(cluster.status().getKeys(), "key") + ".")
-                .setAdvice(remedy + " If the delete was intended, this warning ends with the next compaction."
-                        + (prefix == null ? " Only a user who may read the prefix sees it here." : ""))
-                .addCommands((delete.journal() ? "actdctl changes " : "actdctl undo ")
-                        + (prefix != null && prefix.startsWith("-")
-                                ? flags + " -- " + argument
-                                : argument + " " + flags));
+        return (delete.journal() ? "actdctl changes " : "actdctl undo ")
+                + (prefix != null && prefix.startsWith("-") ? flags + " -- " + argument : argument + " " + flags);
     }
 
     private static String count(long number, String noun) {
