@@ -766,6 +766,24 @@
                   <module name="SuppressionXpathSingleFilter">
                     <property name="query" value="//LITERAL_ELSE/LITERAL_IF"/>
                   </module>
+                  <!-- A switch reads as a table, so it counts once. NPathComplexity also covers what its cases contain. -->
+                  <module name="CyclomaticComplexity">
+                    <property name="max" value="15"/>
+                    <property name="switchBlockAsSingleDecisionPoint" value="true"/>
+                  </module>
+                  <module name="NPathComplexity">
+                    <property name="max" value="1000"/>
+                  </module>
+                  <!-- The JDK and the generated messages do not count. A package does not include those below it. -->
+                  <module name="ClassFanOutComplexity">
+                    <property name="max" value="55"/>
+                    <property name="excludedPackages" value="java.io, java.net, java.nio, java.nio.file, java.time, java.util, java.util.concurrent, java.util.concurrent.atomic, java.util.function, io.actd.protocol.api, io.actd.protocol.auth, io.actd.protocol.election, io.actd.protocol.extension, io.actd.protocol.health, io.actd.protocol.join, io.actd.protocol.lock, io.actd.protocol.mvcc, io.actd.protocol.peer"/>
+                  </module>
+                </module>
+                <!-- The limits on complexity apply neither to tests nor to the modules in testing. -->
+                <module name="SuppressionSingleFilter">
+                  <property name="checks" value="Complexity"/>
+                  <property name="files" value="\Wsrc\Wtest\W|\Wtesting\W\w+\Wsrc\W"/>
                 </module>
                 <!-- A line of a text block cannot be wrapped. -->
                 <module name="SuppressWithPlainTextCommentFilter">
