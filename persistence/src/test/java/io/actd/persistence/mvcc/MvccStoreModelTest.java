@@ -19,6 +19,7 @@ import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.TestSize;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs random commands, flushes, crashes and compactions, and compares every read with the model. */
 final class MvccStoreModelTest {
-    private static final long SEEDS = Long.getLong("actd.store.seeds", 150);
+    private static final long SEEDS = Long.getLong("actd.store.seeds", TestSize.of(50L, 500L));
     private static final @Nullable Long ONE_SEED = Long.getLong("actd.store.seed");
     private static final int STEPS = 300;
 

@@ -18,6 +18,7 @@ import io.actd.raft.HardState;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -131,10 +132,11 @@ class WalCorruptionTest {
         }
         var expected = Wal.read(fixture.disk, DIRECTORY);
         assertEquals(10, expected.entries().size());
+        int step = TestSize.of(3, 1); // both flip bits in every byte
         int found = 0;
         for (var path : fixture.wals()) {
             int end = Math.min(endOf(fixture.content(path)) + 64, fixture.content(path).length);
-            for (int bit = 0; bit < end * 8; bit++) {
+            for (int bit = 0; bit < end * 8; bit += step) {
                 fixture.disk.flipBit(path, bit / 8, bit % 8);
                 try {
                     var read = Wal.read(fixture.disk, DIRECTORY);
@@ -147,7 +149,7 @@ class WalCorruptionTest {
                 fixture.disk.flipBit(path, bit / 8, bit % 8);
             }
         }
-        assertTrue(found > 10_000, "found " + found);
+        assertTrue(found > 10_000 / step, "found " + found);
     }
 
     @Test

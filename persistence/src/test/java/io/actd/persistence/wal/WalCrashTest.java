@@ -10,6 +10,7 @@ import io.actd.raft.HardState;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
+import io.actd.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * D12, D16, D17).
  */
 class WalCrashTest {
-    private static final int SEEDS = Integer.getInteger("actd.seeds", 60);
+    private static final int SEEDS = Integer.getInteger("actd.seeds", TestSize.of(20, 60));
     private static final WalOptions OPTIONS = new WalOptions(4096, 3, WalMetrics.NONE, Runnable::run);
     /** Substrings of the failpoints that are hit at most once per open. */
     private static final List<String> ONCE_PER_OPEN = List.of("create", "repair", "again");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.sun.management.ThreadMXBean;
+import io.actd.testkit.TestSize;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -67,7 +68,7 @@ public abstract class FuzzTarget {
     @Test
     @Tag("slow")
     public void manyMutatedSeeds_giveAnErrorOrARightResult() throws Exception {
-        mutate(slowMutations());
+        mutate(slowMutations() / TestSize.of(2, 1));
     }
 
     /** Returns how many inputs take about a second. */

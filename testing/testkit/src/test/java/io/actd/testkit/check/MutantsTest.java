@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.protocol.api.WatchResponse;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.check.History.Rule;
 import io.actd.testkit.check.History.Violation;
 import io.actd.testkit.check.LinearizabilityChecker.Verdict;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 class MutantsTest {
-    private static final int WINDOWS = Integer.getInteger("actd.windows", 1_000);
+    private static final int WINDOWS = Integer.getInteger("actd.windows", TestSize.of(500, 10_000));
     private static final int MUTATED_WINDOWS = WINDOWS / 8;
     private static final int LONG_HISTORIES = WINDOWS / 20;
     private static final int MIN_MUTANTS_PER_KIND = WINDOWS / 160;
