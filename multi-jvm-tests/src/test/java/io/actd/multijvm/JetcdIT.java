@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests jetcd 0.8.5, the common Java client, against one member. */
+@Tag("slow")
 class JetcdIT {
     @RegisterExtension
     static final Servers SERVERS = new Servers();
@@ -253,7 +254,6 @@ class JetcdIT {
 
     // spec W-14, W-30: neither a gap nor a repetition
     @Test
-    @Tag("slow")
     void serverRestarts_watchResumes() {
         List<WatchEvent> seen = new CopyOnWriteArrayList<>();
         // jetcd does not wait until the watch exists. Without a start revision it could miss the first puts.
@@ -346,7 +346,6 @@ class JetcdIT {
 
     // spec L-2, L-5, L-10
     @Test
-    @Tag("slow")
     void keepAlivesStop_leaseExpires() {
         long lease = get(client.getLeaseClient().grant(10)).getID();
         get(client.getKVClient()

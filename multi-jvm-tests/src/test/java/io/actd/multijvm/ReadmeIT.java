@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the README's commands in the checkout. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ReadmeIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
@@ -40,7 +41,6 @@ class ReadmeIT {
     }
 
     @Test
-    @Tag("slow")
     void clusterSection_works() throws IOException {
         shell.runCluster();
     }

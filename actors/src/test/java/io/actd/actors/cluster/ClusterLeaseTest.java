@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Spec leases.md: the leader tracks lease expiry, but clients may call any member. */
+@Tag("slow")
 class ClusterLeaseTest {
     private static final String APPLIER = "actor-applier";
     private static final long UNCHANGED = 1;
@@ -81,7 +82,6 @@ class ClusterLeaseTest {
     }
 
     @Test
-    @Tag("slow")
     void manyKeepAlivesThroughFollower_travelInBatches() {
         try (var cluster = TestCluster.withPausedClock(dir)) {
             var follower = cluster.follower();
@@ -239,7 +239,6 @@ class ClusterLeaseTest {
     }
 
     @Test
-    @Tag("slow")
     void leaderChanges_nextContinuesFromRemainingTtl() { // spec L-6, L-7
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();

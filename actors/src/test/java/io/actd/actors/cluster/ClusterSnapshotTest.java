@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that missed more entries than its peers' logs retain receives a snapshot (§7). */
+@Tag("slow")
 class ClusterSnapshotTest {
     private static final String VERSION = ServerVersion.CURRENT.toString();
     /** More puts than the log in memory keeps, but all of them are still in the log on disk. */
@@ -110,7 +111,6 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    @Tag("slow")
     void senderFails_snapshotIsResent() {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
             var failures = new AtomicInteger();
@@ -133,7 +133,6 @@ class ClusterSnapshotTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void leaderExitsMidTransfer_nextLeaderSendsItsSnapshot(boolean stops) {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -152,7 +151,6 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    @Tag("slow")
     void receiverCrashesMidTransfer_getsNewSnapshotAndKeepsOneStore() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -186,7 +184,6 @@ class ClusterSnapshotTest {
                 "wal-after-mark",
                 "store-before-delete"
             })
-    @Tag("slow")
     void crashDuringInstall_restartsAndCatchesUp(String failpoint) { // D17
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -247,7 +244,6 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    @Tag("slow")
     void restartedLeaderLacksEntries_sendsSnapshot() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -267,7 +263,6 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    @Tag("slow")
     void slowButConnectedFollower_getsNoSnapshot() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
@@ -286,7 +281,6 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    @Tag("slow")
     void writesAndCompactionDuringTransfer_followerCatchesUp() { // D4
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
@@ -308,7 +302,6 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    @Tag("slow")
     void leasesChangedDuringPartition_areServedOnceFollowerLeads() { // D9, spec L-6
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
@@ -352,7 +345,6 @@ class ClusterSnapshotTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void writeThroughFollowerThatNeedsSnapshot_isAppliedOnceAndAnswered(boolean lostUntilInstalled) {
         try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(3))) {
             var follower = cluster.follower();
@@ -384,7 +376,6 @@ class ClusterSnapshotTest {
 
     // The request timeout would report another error, because the follower hears the leader all the time.
     @Test
-    @Tag("slow")
     void writeReachesItsFollowerInASnapshot_failsWithUnknownOutcomeAndIsAppliedOnce() {
         try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(3))) {
             var put = cluster.writeIntoSnapshot(follower -> follower.put("once", "v"));

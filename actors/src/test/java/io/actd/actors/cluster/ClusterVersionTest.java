@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster version (spec OP-53, MT-17). */
+@Tag("slow")
 class ClusterVersionTest {
     @TempDir
     Path dir;
@@ -30,7 +31,6 @@ class ClusterVersionTest {
     }
 
     @Test
-    @Tag("slow")
     void olderMember_holdsVersionBackUntilUpgraded() {
         try (var cluster = TestCluster.ofVersions(dir, "3.6.0", "3.6.4", "3.5.1")) {
             cluster.all().forEach(TestMember::start);

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members with damaged records, unusable stores, or stores that differ from the majority's (ADR 25). */
+@Tag("slow")
 class CorruptStoreTest {
     private static final Duration OFTEN = Duration.ofMillis(100);
     private static final CorruptionCheckSettings STORES = new CorruptionCheckSettings(false, OFTEN, Duration.ZERO);
@@ -91,7 +92,6 @@ class CorruptStoreTest {
     }
 
     @Test
-    @Tag("slow")
     void restartBeforeRepair_staysCorruptUntilRepaired() {
         try (var cluster = TestCluster.ofThree(dir, STORES)) {
             ok(cluster.leader().put("k", "v"));
@@ -116,7 +116,6 @@ class CorruptStoreTest {
     }
 
     @Test
-    @Tag("slow")
     void compactionHashesDiffer_followerIsRepaired() { // spec OP-103
         try (var cluster = TestCluster.ofThree(dir, COMPACTIONS)) {
             var leader = cluster.leader();
@@ -234,7 +233,6 @@ class CorruptStoreTest {
     }
 
     @Test
-    @Tag("slow")
     void entryNeedsARecordThatThePeersHaveCompacted_memberGetsOneSnapshot() throws Exception {
         try (var cluster = TestCluster.ofThree(dir)) {
             ok(cluster.leader().put("k", large("k")));
@@ -282,7 +280,6 @@ class CorruptStoreTest {
     }
 
     @Test
-    @Tag("slow")
     void copiesAreLateOnLiveConnections_areRequestedAgainOnlyAfterALoss() throws Exception {
         try (var cluster = TestCluster.ofThree(dir)) {
             var damaged = cluster.follower();
@@ -431,7 +428,6 @@ class CorruptStoreTest {
     }
 
     @Test
-    @Tag("slow")
     void corruptStoreAtStart_isReplacedBeforeServing() { // spec OP-101
         try (var cluster = TestCluster.ofThree(dir, BEFORE_SERVING)) {
             ok(cluster.leader().put("k", "v"));
@@ -444,7 +440,6 @@ class CorruptStoreTest {
     }
 
     @Test
-    @Tag("slow")
     void noMajorityAtStart_memberDoesNotServe() { // spec OP-101
         try (var cluster = TestCluster.ofThree(dir, BEFORE_SERVING)) {
             cluster.allowDivergence("nobody knows who is right");

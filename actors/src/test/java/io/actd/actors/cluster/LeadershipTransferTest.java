@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes during a leadership transfer are applied exactly once, and no client waits for a timeout. */
+@Tag("slow")
 class LeadershipTransferTest {
     /** A transfer fails unless it finishes within the election timeout. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
@@ -87,7 +88,6 @@ class LeadershipTransferTest {
     }
 
     @Test
-    @Tag("slow")
     void stoppingLeader_avoidsRestartedAndLaggingVotersAndKeepsServing() {
         try (var cluster = TestCluster.ofThree(dir, ELECTION_TIMEOUT)) {
             var first = cluster.leader();

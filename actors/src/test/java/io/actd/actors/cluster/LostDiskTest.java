@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose disk was lost is replaced by one with a new disk, without an operator (ADR 8). */
+@Tag("slow")
 class LostDiskTest {
     private static final long LOST = 3;
     private static final long DISK = 77;
@@ -116,7 +117,6 @@ class LostDiskTest {
 
     /** The incarnation differs, as after {@code --force-new-cluster} or a restore on one member. */
     @Test
-    @Tag("slow")
     void memberOfAnotherIncarnation_rejectsPeersAndStaysUnready() {
         try (var cluster = TestCluster.ofThreeOverSockets(dir, 1024)) {
             var stranger = cluster.member(LOST);

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Spec cluster.md: membership changes and leadership transfers. */
+@Tag("slow")
 class MembershipChangeTest {
     @TempDir
     Path dir;
@@ -127,7 +128,6 @@ class MembershipChangeTest {
     }
 
     @Test
-    @Tag("slow")
     void memberWithoutQuorum_isNotReadyButDescribesCluster() { // spec OP-35
         try (var cluster = TestCluster.ofThree(dir)) {
             ok(cluster.leader().change(add(4, false)));

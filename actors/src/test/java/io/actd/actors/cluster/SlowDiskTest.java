@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member serves its clients while its disk hangs, and its store never gets ahead of its WAL on disk (ADR 24). */
+@Tag("slow")
 class SlowDiskTest {
     /** More than the leader sends to a peer that does not respond. */
     private static final int MORE_THAN_IN_FLIGHT = 600;

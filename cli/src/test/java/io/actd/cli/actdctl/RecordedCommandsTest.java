@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that actdctl against actd prints what etcdctl 3.7.1 printed against etcd. In the recording, {@code $} marks a
  * command, {@code <} its input, and {@code =} its exit status and error.
  */
+@Tag("slow")
 class RecordedCommandsTest {
     @TempDir
     Path directory;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** What only actd stores, after the restore of a snapshot or a continuous backup. */
+@Tag("slow")
 class RestoredExtensionsTest {
     @TempDir
     Path directory;
@@ -162,7 +163,6 @@ class RestoredExtensionsTest {
     }
 
     @Test
-    @Tag("slow")
     void restoreOfAPointInTime_hasTheRequestIdsAndRolesOfThatPoint() throws Exception {
         try (var server = TestServer.start(directory.resolve("old"));
                 var backup = backup(server)) {

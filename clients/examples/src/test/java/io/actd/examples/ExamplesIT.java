@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs each example as a process, as a user would. */
 @ActdTest
+@Tag("slow")
 class ExamplesIT {
     private final List<ExampleProcess> processes = new ArrayList<>();
 
@@ -93,7 +94,6 @@ class ExamplesIT {
     }
 
     @Test
-    @Tag("slow")
     void findServices_printsRegisteredAddress(ActdCluster cluster) throws Exception {
         var process = run(FindServices.class, cluster.endpoints(), "10.0.0.7:8080");
         process.awaitExit();
@@ -101,7 +101,6 @@ class ExamplesIT {
     }
 
     @Test
-    @Tag("slow")
     void electLeader_eachInstanceLeadsInTurn(ActdCluster cluster) throws Exception {
         for (var process : List.of(
                 run(ElectLeader.class, cluster.endpoints(), "one"),

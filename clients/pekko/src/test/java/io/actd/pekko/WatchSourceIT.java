@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @ActdTest
+@Tag("slow")
 class WatchSourceIT {
     private static final String MEBIBYTE = "x".repeat(1 << 20);
     private static ActorSystem system;
@@ -68,7 +69,6 @@ class WatchSourceIT {
     }
 
     @Test
-    @Tag("slow")
     void stalledConsumer_stopsTheServerAndMissesNothing(ActdCluster cluster, Store store) {
         var changes = run(WatchSource.changes(store, prefix("a/"), 0));
         Watchers.await(cluster, 1);

@@ -15,7 +15,7 @@ class RecordedGatewayTest {
         return RecordedScenarios.scenarios("gateway.jsonl", HttpReplayer::replay);
     }
 
-    /** Cases in which etcd does not do what a reader would expect. */
+    /** Cases in which etcd does not do what a reader would expect, and one that waits for several timeouts. */
     @TestFactory
     @Tag("slow")
     Stream<DynamicTest> gatewayEdgeCases_matchEtcd() throws Exception {

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux reports the resident memory")
+@Tag("slow")
 class BadInputIT {
     private static final long MAX_GROWTH_BYTES = 768L << 20;
     private static final String PUT = "/etcdserverpb.KV/Put";
@@ -106,7 +107,6 @@ class BadInputIT {
     }
 
     @Test
-    @Tag("slow")
     void randomBytes_neverHarm() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 500; i++) {
@@ -210,7 +210,6 @@ class BadInputIT {
     }
 
     @Test
-    @Tag("slow")
     void connectionResetsAmidRequests_areForgotten() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no memory budgets");
         int calls = 200;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the rules of Pekko's contract tests for journals and snapshot stores, with persistent actors. */
 @ActdTest
+@Tag("slow")
 class JournalIT {
     private ActorSystem system;
 
@@ -95,7 +96,6 @@ class JournalIT {
     }
 
     @Test
-    @Tag("slow")
     void replayOverSeveralPages_returnsAllEvents() throws Exception {
         var ledger = Ledger.of(system, "long");
         var events = IntStream.range(0, 700).mapToObj(i -> "e" + i).toList();
