@@ -112,24 +112,35 @@
     <doclint>none</doclint>
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
     <aot.skip>true</aot.skip>
-    <!-- Maven leaves out the tests with these tags, as ./check does. See docs/design/testing.md. -->
-    <excluded.tags>slow,rotating,soak</excluded.tags>
+    <!-- The tests with these tags are left out. The profiles slow and nightly add them. See docs/design/testing.md. -->
+    <excluded.tags>slow,nightly</excluded.tags>
+    <!-- The directory of a JDK 21, the oldest that actd supports. If it is given, some tests and members run on it. -->
+    <actd.jdk21/>
+    <jdk21.java/>
+    <!-- The program java that runs the tests of a module. If it is empty, they run on the JDK that has compiled them. -->
+    <test.java/>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
     <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
-    <!-- JVMs of tests spend much of their time on loading classes and touching new memory. Members in their own processes verify classes. -->
-    <test.startup.args>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages</test.startup.args>
+    <!-- JVMs of tests spend much of their time on touching new memory. -->
+    <test.startup.args>-XX:+UseTransparentHugePages</test.startup.args>
     <!-- Pekko's test kit waits 3 to 10 seconds by default, which a busy machine exceeds. -->
     <testkit.timeouts>-Dpekko.actor.testkit.typed.single-expect-default=30s
       -Dpekko.actor.testkit.typed.default-timeout=30s
       -Dpekko.actor.testkit.typed.system-shutdown-default=30s
       -Dpekko.logger-startup-timeout=60s</testkit.timeouts>
-    <!-- Among how many JVMs ./check divides the tests of a module. With test.reuse.jvms=false, each class gets one. -->
-    <test.jvms>1</test.jvms>
-    <test.reuse.jvms>true</test.reuse.jvms>
+    <!-- How many JVMs run tests at a time. A module whose tests without a tag take only seconds chooses small.module.forks. -->
+    <test.forks>1</test.forks>
+    <module.forks>${test.forks}</module.forks>
+    <small.module.forks>1</small.module.forks>
+    <!-- After this time, a JVM that runs tests counts as hanging and dumps its threads. Surefire fails to end it, so it ends itself. -->
+    <test.timeout.seconds>1800</test.timeout.seconds>
+    <test.kill.minutes>31</test.kill.minutes>
     <test.gc.args>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0</test.gc.args>
+    <test.size.args/>
     <test.module.args/>
-    <!-- All options of a JVM that runs tests, for Surefire, Failsafe and ./check. A module overrides the parts. -->
-    <test.args>-ea ${test.jvm.args} ${test.jit.args} ${test.gc.args} ${test.module.args}</test.args>
+    <!-- All options of a JVM that runs tests, for Surefire and Failsafe. A module overrides the parts. -->
+    <test.args>-ea -Dexcluded.tags=${excluded.tags} "-Dactd.jdk21=${actd.jdk21}" -XX:SelfDestructTimer=${test.kill.minutes}
+      ${test.jvm.args} ${test.jit.args} ${test.gc.args} ${test.size.args} ${test.module.args}</test.args>
     <!-- false in ./check, whose Maven has the options that Error Prone needs: one javac for all modules takes half the time. -->
     <javac.fork>true</javac.fork>
     <errorprone.args/>
@@ -707,12 +718,21 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <jvm>${test.java}</jvm>
             <argLine>${test.args}</argLine>
             <environmentVariables>
               <ACTD_NO_REBUILD>1</ACTD_NO_REBUILD>
+              <ACTD_JAVA_OPTS>${test.jit.args}</ACTD_JAVA_OPTS>
             </environmentVariables>
             <excludedGroups>${excluded.tags}</excludedGroups>
+            <forkCount>${module.forks}</forkCount>
+            <forkedProcessTimeoutInSeconds>${test.timeout.seconds}</forkedProcessTimeoutInSeconds>
+            <runOrder>alphabetical</runOrder>
             <useManifestOnlyJar>false</useManifestOnlyJar>
+            <enableOutErrElements>false</enableOutErrElements>
+            <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
+              <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>
+            </statelessTestsetReporter>
           </configuration>
         </plugin>
         <plugin>
@@ -838,23 +858,28 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
+          <jvm>${test.java}</jvm>
           <argLine>${test.args}</argLine>
           <environmentVariables>
             <ACTD_NO_REBUILD>1</ACTD_NO_REBUILD>
+            <ACTD_JAVA_OPTS>${test.jit.args}</ACTD_JAVA_OPTS>
           </environmentVariables>
           <excludedGroups>${excluded.tags}</excludedGroups>
-          <systemPropertyVariables>
-            <excluded.tags>${excluded.tags}</excluded.tags>
-          </systemPropertyVariables>
-          <!-- With several forks, Surefire loads the test classes in Maven's own JVM, which may be a JDK 17. -->
-          <forkCount>1</forkCount>
+          <forkCount>${module.forks}</forkCount>
+          <forkedProcessTimeoutInSeconds>${test.timeout.seconds}</forkedProcessTimeoutInSeconds>
+          <runOrder>alphabetical</runOrder>
+          <useManifestOnlyJar>false</useManifestOnlyJar>
+          <enableOutErrElements>false</enableOutErrElements>
+          <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
+            <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>
+          </statelessTestsetReporter>
         </configuration>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
-      <!-- After the phases that bin/actd and ./check run, and before the artifacts are signed and installed. -->
+      <!-- After the phase that bin/actd runs, and before the artifacts are signed and installed. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
@@ -946,52 +971,47 @@
         </plugins>
       </build>
     </profile>
-    <!-- Maven builds no module before the tests of its dependencies have ended. So ./check lets it only build, and runs JUnit's
-         console launcher with the settings that this profile writes as the last step of each module, one per line. -->
+    <!-- With several forks, Surefire loads the test classes in Maven's own JVM, which a JDK 17 cannot do. -->
     <profile>
-      <id>check</id>
+      <id>forks</id>
+      <activation>
+        <jdk>[21,)</jdk>
+      </activation>
       <properties>
-        <skipTests>true</skipTests>
+        <test.forks>2</test.forks>
       </properties>
-      <dependencies>
-        <dependency>
-          <groupId>org.junit.platform</groupId>
-          <artifactId>junit-platform-console</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>test-settings</id>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <phase>pre-integration-test</phase>
-                <configuration>
-                  <executable>sh</executable>
-                  <workingDirectory>${project.build.directory}</workingDirectory>
-                  <classpathScope>test</classpathScope>
-                  <arguments>
-                    <argument>-ec</argument>
-                    <argument>printf '%s\n' "$@" &gt;test-settings.new; mv test-settings.new test-settings</argument>
-                    <argument>sh</argument>
-                    <argument>${test.jvms}</argument>
-                    <argument>${test.reuse.jvms}</argument>
-                    <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                    <classpath/>
-                    <argument>${test.args}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+    </profile>
+    <!-- Also runs the tests tagged slow. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <excluded.tags>nightly</excluded.tags>
+        <small.module.forks>${test.forks}</small.module.forks>
+        <test.timeout.seconds>4200</test.timeout.seconds>
+        <test.kill.minutes>71</test.kill.minutes>
+      </properties>
+    </profile>
+    <!-- Runs all tests, at their full size. -->
+    <profile>
+      <id>nightly</id>
+      <properties>
+        <excluded.tags>none</excluded.tags>
+        <small.module.forks>${test.forks}</small.module.forks>
+        <test.timeout.seconds>18000</test.timeout.seconds>
+        <test.kill.minutes>301</test.kill.minutes>
+        <test.size.args>-Dactd.fullSize=true</test.size.args>
+      </properties>
+    </profile>
+    <profile>
+      <id>jdk21</id>
+      <activation>
+        <property>
+          <name>actd.jdk21</name>
+        </property>
+      </activation>
+      <properties>
+        <jdk21.java>${actd.jdk21}/bin/java</jdk21.java>
+      </properties>
     </profile>
     <!-- Error Prone and NullAway as errors. ./check turns this profile on. -->
     <profile>
@@ -1056,7 +1076,8 @@
                   <compilerArgs combine.self="override">
                     <arg>-J-XX:TieredStopAtLevel=1</arg>
                     <arg>-J-XX:+UseSerialGC</arg>
-                    <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
+                    <arg>-Xlint:all,-processing,-serial,-classfile,-try,-path</arg>
+                    <arg>-Werror</arg>
                   </compilerArgs>
                   <annotationProcessorPaths combine.self="override"/>
                 </configuration>

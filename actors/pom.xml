@@ -11,10 +11,6 @@
   <name>actd actors</name>
   <description>The actors of a member: the Raft roles, the WAL writer, the applier, the lessor and the watch streams</description>
 
-  <properties>
-    <test.jvms>2</test.jvms>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>

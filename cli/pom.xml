@@ -13,9 +13,9 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.jvms>2</test.jvms>
     <!-- The files for bin/actdctl and bin/actdutl: jars in lib/, and the AOT caches that make them start fast. -->
     <dist>${project.build.directory}/tools</dist>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
 
   <dependencies>

@@ -11,6 +11,10 @@
   <name>actd extensions</name>
   <description>The features that etcd does not have, each in a package of its own</description>
 
+  <properties>
+    <test.java>${jdk21.java}</test.java>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>

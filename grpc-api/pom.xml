@@ -10,9 +10,6 @@
   <artifactId>actd-grpc-api</artifactId>
   <name>actd grpc-api</name>
   <description>The etcd API on the wire: gRPC services, health, plain HTTP endpoints, error texts</description>
-  <properties>
-    <test.jvms>2</test.jvms>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>

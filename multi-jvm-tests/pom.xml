@@ -16,14 +16,27 @@
     <!-- actd: the packaged product. etcd: the etcd of testing/bench/get-etcd, to check the tests themselves. -->
     <target>actd</target>
     <actd.command>${project.basedir}/../bin/actd</actd.command>
-    <!-- A test may start a cluster, so each JVM runs one class at a time. -->
-    <test.jvms>2</test.jvms>
     <!-- The heap holds all responses that the clients received, until the checkers have read them. -->
     <test.gc.args>-Xmx2g</test.gc.args>
     <test.module.args>-Dtarget=${target} "-Dactd.command=${actd.command}"</test.module.args>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
 
   <dependencies>
+    <!-- The tests run the launchers, so a parallel build must package the programs first. -->
+    <dependency>
+      <groupId>io.actd</groupId>
+      <artifactId>actd-cli</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.actd</groupId>
       <artifactId>actd-testkit</artifactId>
@@ -84,16 +97,30 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <environmentVariables>
-            <ACTD_JAVA_OPTS>${test.jit.args}</ACTD_JAVA_OPTS>
-          </environmentVariables>
+          <!-- The long classes are in the subpackages. They begin first, so that both JVMs end at about the same time. -->
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
         <executions>
           <execution>
+            <id>shared</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
+            <configuration>
+              <excludedGroups>${excluded.tags},isolated</excludedGroups>
+            </configuration>
+          </execution>
+          <!-- These tests need the whole machine. -->
+          <execution>
+            <id>isolated</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>isolated</groups>
+              <forkCount>1</forkCount>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -14,6 +14,7 @@
   <properties>
     <!-- What bin/actd runs: jars in lib/, and the AOT cache that makes it start fast. -->
     <dist>${project.build.directory}/actd</dist>
+    <test.java>${jdk21.java}</test.java>
   </properties>
 
   <dependencies>

@@ -11,6 +11,10 @@
   <name>actd persistence</name>
   <description>Bytes on disk: the WAL, the storage engines, the MVCC store and the bbolt format</description>
 
+  <properties>
+    <test.java>${jdk21.java}</test.java>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>

@@ -13,6 +13,7 @@
   <properties>
     <!-- The jar of the client contains classes of this module. -->
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
 
   <dependencies>

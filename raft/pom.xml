@@ -10,5 +10,8 @@
   <artifactId>actd-raft</artifactId>
   <name>actd raft</name>
   <description>The Raft core: events in, effects out. JDK only.</description>
+  <properties>
+    <module.forks>${small.module.forks}</module.forks>
+  </properties>
   <dependencies/>
 </project>

@@ -11,6 +11,10 @@
   <name>actd requests</name>
   <description>The steps of every call: admission, authorization, scheduling and execution</description>
 
+  <properties>
+    <module.forks>${small.module.forks}</module.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>

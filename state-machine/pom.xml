@@ -11,6 +11,10 @@
   <name>actd state-machine</name>
   <description>The replicated state machine: the commands, queries and tables of etcd's API, and their snapshots</description>
 
+  <properties>
+    <module.forks>${small.module.forks}</module.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>

@@ -43,4 +43,8 @@ jobs:
           .ci/run -Dactd.jdk17=/usr/lib/jvm/java-17-openjdk-amd64
       - uses: actions/upload-artifact@v5
         if: failure()
-        with: {name: check, path: target/check}
+        with:
+          name: check
+          path: |
+            target/check
+            **/target/*-reports

@@ -29,7 +29,7 @@ jobs:
       - name: Run the README's commands from the archive and the image
         run: >
           sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" mvn -B -pl multi-jvm-tests -am verify
-          -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dexcluded.tags=none -Dit.test=ReleaseIT
+          -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Pnightly -Dit.test=ReleaseIT
       - uses: azure/setup-helm@v4
         with: {version: v4.2.0}
       - name: Test the Helm chart in kind

@@ -22,6 +22,7 @@
       "-Dconsumer.maven.repository=${settings.localRepository}"
       "-Dconsumer.maven.settings=${session.request.userSettingsFile.path}"
       -Dconsumer.maven.network=offline=${settings.offline}</test.module.args>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
 
   <dependencies>

@@ -15,10 +15,6 @@
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
     <doclint>all,-missing</doclint>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
-    <!-- Members run until their JVM has run all its tests, and these tests check that nothing is left of them. -->
-    <test.reuse.jvms>false</test.reuse.jvms>
-    <!-- A user's JVM verifies classes. That loads the classes which they mention, and this jar omits some libraries. -->
-    <test.startup.args>-XX:+UseTransparentHugePages</test.startup.args>
   </properties>
   <dependencies>
     <dependency>
@@ -108,10 +104,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- Maven uses one JVM, in which EmptyStoreIT must be the first to start a member. -->
-          <runOrder>alphabetical</runOrder>
-        </configuration>
         <executions>
           <execution>
             <goals>
@@ -123,4 +115,17 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- Members run until their JVM has run all its tests, and these tests check that nothing is left of them. So each class gets
+         a JVM. Maven on JDK 17 cannot do that. It runs the classes in alphabetical order, in which EmptyStoreIT is early enough. -->
+    <profile>
+      <id>forks</id>
+      <activation>
+        <jdk>[21,)</jdk>
+      </activation>
+      <properties>
+        <reuseForks>false</reuseForks>
+      </properties>
+    </profile>
+  </profiles>
 </project>

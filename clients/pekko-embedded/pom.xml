@@ -15,6 +15,7 @@
   <properties>
     <doclint>all,-missing</doclint>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
 
   <dependencies>

@@ -18,6 +18,7 @@
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
     <!-- As in actd-pekko. -->
     <pekko.version>1.2.1</pekko.version>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
 
   <dependencies>

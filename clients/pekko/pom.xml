@@ -18,6 +18,7 @@
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
     <!-- The newest version with all modules. Applications use their own version, because Pekko refuses to start with mixed ones. -->
     <pekko.version>1.2.1</pekko.version>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@
   <description>Benchmarks, side by side with etcd</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
   <dependencies>
     <dependency>

@@ -14,6 +14,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <test.module.args>-XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true</test.module.args>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
 
   <dependencies>

@@ -15,6 +15,7 @@
   <properties>
     <test.gc.args>-XX:+UseSerialGC -Xmn512m</test.gc.args>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <module.forks>${small.module.forks}</module.forks>
   </properties>
 
   <dependencies>

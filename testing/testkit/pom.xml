@@ -12,6 +12,10 @@
   <name>actd testkit</name>
   <description>Test helpers and history checkers shared by several modules</description>
 
+  <properties>
+    <module.forks>${small.module.forks}</module.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>

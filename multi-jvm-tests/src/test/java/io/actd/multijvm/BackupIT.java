@@ -37,7 +37,10 @@ class BackupIT {
 
     private static Process save(ServerProcess member, Path backup) throws Exception {
         var args = List.of("../bin/actdctl", "--endpoints", member.endpoint(), "backup", "run", backup.toString());
-        return new ProcessBuilder(args).inheritIO().start();
+        return new ProcessBuilder(args)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
     }
 
     /** The newest revision that can be restored from the backup. */

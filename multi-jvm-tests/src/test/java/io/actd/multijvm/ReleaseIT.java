@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unpacks what the release build has left in {@code deploy/target/release}, and runs the README's commands from it. */
-@Tag("soak")
+@Tag("nightly")
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReleaseIT {
     private static final Path RELEASE =

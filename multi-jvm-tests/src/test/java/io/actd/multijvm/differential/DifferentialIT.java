@@ -16,7 +16,7 @@ class DifferentialIT {
         compare(seed);
     }
 
-    @Tag("soak")
+    @Tag("nightly")
     @ParameterizedTest
     @ValueSource(longs = {2, 3, 4, 5})
     void moreSeeds_getSameResponses(long seed) {

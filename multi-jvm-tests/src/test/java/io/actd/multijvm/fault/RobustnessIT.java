@@ -32,7 +32,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * so no other test may run meanwhile.
  */
 @Tag("slow")
-@Isolated
+@Tag("isolated")
 class RobustnessIT {
     private static final int REVISIONS_PER_STEP = 50;
 

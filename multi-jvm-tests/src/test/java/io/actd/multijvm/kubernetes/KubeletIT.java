@@ -19,15 +19,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs the images of a release under a real kubelet, with the scripts in {@code testing/kubernetes}. The property
  * {@code actd.kubeconfig} selects a cluster for the chart, which must have the image already. Without it, and always
  * for kubeadm, a local node is started.
  */
-@Tag("soak")
-@Isolated
+@Tag("nightly")
+@Tag("isolated")
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 class KubeletIT {
     private static final String SCRIPTS = "../testing/kubernetes/";

@@ -22,16 +22,16 @@ class ContinuousIntegrationTest {
     private static final List<Path> TESTS = sources("src/test", ".java");
 
     @Test
-    void soakTag_marksOnlyRepetitionsAndTestsOfARelease() {
-        var tagged = Pattern.compile("(?s)@Tag\\(\"soak\"\\).*?(?:class|void|>) (\\w+)");
+    void nightlyTag_marksOnlyRepetitionsAndTestsOfARelease() {
+        var tagged = Pattern.compile("(?s)@Tag\\(\"nightly\"\\).*?(?:class|void|>) (\\w+)");
         assertEquals(Set.of("ReleaseIT", "KubeletIT", "moreSeeds_getSameResponses"), matches(tagged, TESTS));
     }
 
-    /** {@code ./check} finds the tags in the source text, so it would miss a constant. */
+    /** The build would run a test with a misspelled tag in the fast tier. */
     @Test
-    void everyTag_isTheLiteralNameOfATier() {
+    void everyTag_isKnownToTheBuild() {
         assertEquals(
-                Set.of("\"slow\"", "\"rotating\"", "\"soak\""), matches(Pattern.compile("@Tag\\((.*?)\\)"), TESTS));
+                Set.of("\"slow\"", "\"nightly\"", "\"isolated\""), matches(Pattern.compile("@Tag\\((.*?)\\)"), TESTS));
     }
 
     @Test
@@ -40,14 +40,6 @@ class ContinuousIntegrationTest {
         var missed = TESTS.stream()
                 .filter(file -> !file.toString().matches(".*(Test|IT)\\.java"))
                 .filter(file -> test.test(read(file)) && !isAbstract(file));
-        assertEquals(List.of(), missed.toList());
-    }
-
-    /** {@code ./check} would not see that its subclasses belong to a slice. */
-    @Test
-    void abstractClass_hasNoRotatingTest() {
-        var missed =
-                TESTS.stream().filter(file -> isAbstract(file) && read(file).contains("(\"rotating\")"));
         assertEquals(List.of(), missed.toList());
     }
 

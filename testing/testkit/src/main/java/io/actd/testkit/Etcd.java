@@ -21,7 +21,7 @@ public final class Etcd {
         return binary(VERSION, name);
     }
 
-    /** Like {@link #binary(String)}, for another release. {@code ./check} builds those that a selected test names. */
+    /** Like {@link #binary(String)}, for another release. {@code ./check} lists those that it builds. */
     public static String binary(String version, String name) {
         // Tests run in their module's directory, which is one or two levels below the root.
         var root = Path.of(Files.exists(Path.of("../bin/actd")) ? ".." : "../..");
