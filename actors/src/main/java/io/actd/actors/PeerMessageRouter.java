@@ -121,8 +121,9 @@ final class PeerMessageRouter implements PeerListener {
         connections.recordShutdown(peer);
         var to = actors;
         if (to == null) return;
-        to.raftNode().tell(
-                new RaftNode.PeerDown(new Event.PeerDown(peer, member.voters().prefersAnotherLeader())));
+        to.raftNode()
+                .tell(new RaftNode.PeerDown(
+                        new Event.PeerDown(peer, member.voters().prefersAnotherLeader())));
     }
 
     @Override

@@ -170,10 +170,9 @@ class ClusterIT {
         ServerProcess any = cluster.follower();
         ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
         // The request is rejected as unhealthy while the peer connections are new (OP-55).
-        ExternalCommand.Result added = Await.pollSlowly(
-                "a learner is added", () -> Optional.of(etcdctl(
-                                any.endpoint(), "member", "add", "m4", "--learner", "--peer-urls=" + free.peerUrl()))
-                        .filter(result -> result.exitCode() == 0));
+        ExternalCommand.Result added = Await.pollSlowly("a learner is added", () -> Optional.of(
+                        etcdctl(any.endpoint(), "member", "add", "m4", "--learner", "--peer-urls=" + free.peerUrl()))
+                .filter(result -> result.exitCode() == 0));
         Matcher output = Pattern.compile("ETCD_INITIAL_CLUSTER=\"(.*)\"").matcher(added.out());
         assertTrue(output.find(), added.out());
         String id = added.out().replaceAll("(?s)^Member +([0-9a-f]+) .*", "$1");

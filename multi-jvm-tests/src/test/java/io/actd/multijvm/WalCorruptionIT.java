@@ -89,9 +89,7 @@ class WalCorruptionIT {
     }
 
     static Stream<Long> flips() {
-        return new SplittableRandom(~SEED)
-                .longs(FLIPS, 0, wal.end() + 64)
-                .boxed();
+        return new SplittableRandom(~SEED).longs(FLIPS, 0, wal.end() + 64).boxed();
     }
 
     @ParameterizedTest

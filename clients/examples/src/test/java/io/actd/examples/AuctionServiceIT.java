@@ -128,8 +128,8 @@ class AuctionServiceIT {
     }
 
     /**
-     * While the script starts three nodes, their processes are unknown. The partition does not affect those connections,
-     * because two of the nodes have been restarted by then.
+     * While the script starts three nodes, their processes are unknown. The partition does not affect those
+     * connections, because two of the nodes have been restarted by then.
      */
     private Optional<TcpProxy.Route> route(Socket socket, int to) {
         if (nodes.isEmpty()) return Optional.of(new TcpProxy.Route(new TcpProxy.Link(), new TcpProxy.Link()));
@@ -386,7 +386,8 @@ class AuctionServiceIT {
 
     private void awaitMoreBids() {
         Map.copyOf(acknowledged)
-                .forEach((id, before) -> awaitTrue("bids for " + id, () -> acknowledged.get(id) >= before + BIDS_PER_STEP));
+                .forEach((id, before) ->
+                        awaitTrue("bids for " + id, () -> acknowledged.get(id) >= before + BIDS_PER_STEP));
     }
 
     private void awaitValue(Store store, String key, String value) {

@@ -13,11 +13,15 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives the tests of a class their {@link FaultCluster} as a parameter, and {@linkplain FaultCluster#verify verifies} it
- * after each test. Register it in a static field.
+ * Gives the tests of a class their {@link FaultCluster} as a parameter, and {@linkplain FaultCluster#verify verifies}
+ * it after each test. Register it in a static field.
  */
 public final class ClusterExtension
-        implements BeforeEachCallback, ParameterResolver, AfterTestExecutionCallback, AfterEachCallback, AfterAllCallback {
+        implements BeforeEachCallback,
+                ParameterResolver,
+                AfterTestExecutionCallback,
+                AfterEachCallback,
+                AfterAllCallback {
     private static final boolean KEEP_LOGS = Boolean.getBoolean("faults.logs");
 
     private final boolean shared;
@@ -64,7 +68,8 @@ public final class ClusterExtension
 
     @Override
     public void afterTestExecution(ExtensionContext context) {
-        if (context.getExecutionException().isEmpty()) Objects.requireNonNull(cluster).verify(context.getDisplayName());
+        if (context.getExecutionException().isPresent()) return;
+        Objects.requireNonNull(cluster).verify(context.getDisplayName());
     }
 
     @Override

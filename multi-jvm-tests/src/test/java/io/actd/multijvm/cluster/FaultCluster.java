@@ -1,11 +1,5 @@
 package io.actd.multijvm.cluster;
 
-import java.io.Closeable;
-import java.util.Random;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Collections;
-import io.actd.testkit.fault.Scenario;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,12 +27,18 @@ import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.auth.UserAddOptions;
 import io.actd.testkit.LogLines;
 import io.actd.testkit.MemberFlags;
+import io.actd.testkit.fault.Scenario;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -219,7 +219,8 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
 
     private List<ServerConfig> configure(int size) {
         return IntStream.rangeClosed(1, size)
-                .mapToObj(i -> connect(servers.configure(program).in("", "m" + i).withEnvironment(environment)))
+                .mapToObj(
+                        i -> connect(servers.configure(program).in("", "m" + i).withEnvironment(environment)))
                 .toList();
     }
 

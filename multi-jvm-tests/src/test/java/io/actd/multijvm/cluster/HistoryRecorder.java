@@ -1,6 +1,5 @@
 package io.actd.multijvm.cluster;
 
-import java.util.stream.Stream;
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Records the requests and responses of all clients of a fault test; thread-safe. */
 public final class HistoryRecorder {

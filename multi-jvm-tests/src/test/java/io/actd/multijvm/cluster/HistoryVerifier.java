@@ -1,11 +1,11 @@
 package io.actd.multijvm.cluster;
 
-import io.actd.testkit.TestSize;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.check.ExpiringPuts;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.KeyRange;
@@ -48,7 +48,8 @@ final class HistoryVerifier {
     List<String> problems() {
         return Stream.of(
                         RevisionOrderChecker.check(history),
-                        WindowedLinearizabilityChecker.sample(history, load.startRevision(), WINDOW_OPERATIONS, MAX_WINDOWS)
+                        WindowedLinearizabilityChecker.sample(
+                                        history, load.startRevision(), WINDOW_OPERATIONS, MAX_WINDOWS)
                                 .failures(),
                         QuotaChecker.check(history.log(), load.usages()),
                         LeaseChecker.check(history, leases, 1),

@@ -1,6 +1,5 @@
 package io.actd.multijvm.cluster;
 
-import io.actd.protocol.mvcc.Event;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.Await;
@@ -14,6 +13,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
+import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.check.ExpiringPuts;
 import io.actd.testkit.check.ExtensionCounts;
 import io.actd.testkit.check.History;

@@ -1,7 +1,5 @@
 package io.actd.multijvm.cluster;
 
-import io.actd.protocol.extension.MembershipSettings;
-import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.protocol.extension.ClusterStatusRequest;
@@ -9,6 +7,8 @@ import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.extension.MembershipEvent;
+import io.actd.protocol.extension.MembershipSetRequest;
+import io.actd.protocol.extension.MembershipSettings;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import java.time.Duration;
@@ -81,8 +81,8 @@ public final class ManagedCluster {
     }
 
     /**
-     * Starts the next process in the zone of the killed member, with its own name, addresses and empty disk. The clients
-     * of the killed member move to it.
+     * Starts the next process in the zone of the killed member, with its own name, addresses and empty disk. The
+     * clients of the killed member move to it.
      */
     public void launchInPlaceOf(ClusterMember killed) {
         var next = unstarted.pollFirstEntry().getValue();

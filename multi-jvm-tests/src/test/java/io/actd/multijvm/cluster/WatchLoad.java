@@ -1,6 +1,5 @@
 package io.actd.multijvm.cluster;
 
-import java.util.stream.Stream;
 import io.actd.multijvm.client.Await;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.mvcc.Event;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The watches of a fault test. The first watches all keys and records the event log. Only events that it has seen are
@@ -44,7 +44,8 @@ final class WatchLoad {
     /** Starts a watch, which fails over to its next server when its connection breaks. */
     void add(List<ClusterMember> at, WatchCreateRequest.Builder wanted) {
         boolean isLog = watches.isEmpty();
-        ResumingWatch watch = new ResumingWatch(at, wanted.setStartRevision(startRevision()).build(), onEvent);
+        ResumingWatch watch =
+                new ResumingWatch(at, wanted.setStartRevision(startRevision()).build(), onEvent);
         watches.add(watch);
         threads.add(Thread.ofVirtual().start(() -> watch.run(() -> isLog ? logStopped : othersStopped)));
     }

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class DiskFaultsIT extends ScenarioTestBase {
     @RegisterExtension
-    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> cluster.onPowerLossDisks().onRocksDb().start(3));
+    static final ClusterExtension CLUSTER = ClusterExtension.shared(
+            cluster -> cluster.onPowerLossDisks().onRocksDb().start(3));
 
     @Override
     List<Scenario> scenarios() {

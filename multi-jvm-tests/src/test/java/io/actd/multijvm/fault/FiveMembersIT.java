@@ -11,7 +11,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class FiveMembersIT extends ScenarioTestBase {
     @RegisterExtension
-    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> cluster.withProxies().start(5));
+    static final ClusterExtension CLUSTER =
+            ClusterExtension.shared(cluster -> cluster.withProxies().start(5));
 
     @Override
     List<Scenario> scenarios() {

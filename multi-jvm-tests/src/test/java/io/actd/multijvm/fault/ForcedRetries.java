@@ -1,6 +1,5 @@
 package io.actd.multijvm.fault;
 
-import io.actd.testkit.TestSize;
 import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -18,6 +17,7 @@ import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.testkit.TcpProxy;
+import io.actd.testkit.TestSize;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
@@ -57,8 +57,7 @@ final class ForcedRetries {
         int round = 0;
         for (; retried < RETRIES || (!withIds && duplicates == 0 && round < MAX_ROUNDS); round++) round(round);
         System.out.printf(
-                "%s IDs: %d puts, %d retried after %d kills and"
-                        + " %d broken connections, %d applied twice%n",
+                "%s IDs: %d puts, %d retried after %d kills and" + " %d broken connections, %d applied twice%n",
                 withIds ? "with" : "without", writes, retried, kills, round - kills, duplicates);
         return duplicates;
     }
@@ -120,8 +119,7 @@ final class ForcedRetries {
                 .build();
         return Await.pollSlowly("a read succeeds", () -> {
             try {
-                return Optional.of(
-                        client.call(KVGrpc.getRangeMethod(), range).getKvsList());
+                return Optional.of(client.call(KVGrpc.getRangeMethod(), range).getKvsList());
             } catch (StatusRuntimeException e) {
                 return Optional.empty(); // the leader is changing
             }

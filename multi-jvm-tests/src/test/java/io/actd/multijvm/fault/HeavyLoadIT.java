@@ -21,8 +21,8 @@ class HeavyLoadIT {
     private static final int SNAPSHOT_COUNT = TestSize.of(500, 5_000);
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> cluster.start(
-            3, "--snapshot-count=" + SNAPSHOT_COUNT, "--snapshot-catchup-entries=" + SNAPSHOT_COUNT / 5));
+    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster ->
+            cluster.start(3, "--snapshot-count=" + SNAPSHOT_COUNT, "--snapshot-catchup-entries=" + SNAPSHOT_COUNT / 5));
 
     // track record W1, W7, W13
     @Test

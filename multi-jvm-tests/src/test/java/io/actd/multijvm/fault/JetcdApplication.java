@@ -40,7 +40,8 @@ final class JetcdApplication {
 
     JetcdApplication(FaultCluster cluster) {
         this.cluster = cluster;
-        this.baseRevision = cluster.member(0).put("before jetcd", "").getHeader().getRevision();
+        this.baseRevision =
+                cluster.member(0).put("before jetcd", "").getHeader().getRevision();
     }
 
     /** Asserts that the watch and the lease survive. */
@@ -93,8 +94,9 @@ final class JetcdApplication {
      * jetcd resumes a watch by itself, unless the connection breaks while it sends. The application then watches again.
      */
     private void watch(Client jetcd) {
-        var option =
-                WatchOption.builder().withRevision(baseRevision + watchedVersions.size() + 1).build();
+        var option = WatchOption.builder()
+                .withRevision(baseRevision + watchedVersions.size() + 1)
+                .build();
         Consumer<WatchResponse> onEvents = response -> response.getEvents()
                 .forEach(event -> watchedVersions.add(event.getKeyValue().getVersion()));
         jetcd.getWatchClient().watch(KEY, option, Watch.listener(onEvents, error -> {}, () -> {

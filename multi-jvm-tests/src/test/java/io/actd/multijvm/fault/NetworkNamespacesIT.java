@@ -11,7 +11,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class NetworkNamespacesIT extends ScenarioTestBase {
     @RegisterExtension
-    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> cluster.inNetworkNamespaces().withDefaultJvmOptions().start(3));
+    static final ClusterExtension CLUSTER = ClusterExtension.shared(
+            cluster -> cluster.inNetworkNamespaces().withDefaultJvmOptions().start(3));
 
     @Override
     List<Scenario> scenarios() {

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class ProcessFaultsIT extends ScenarioTestBase {
     @RegisterExtension
-    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> cluster.withSyncDelay(Duration.ofSeconds(2)).start(3, "--snapshot-count=500", "--snapshot-catchup-entries=100"));
+    static final ClusterExtension CLUSTER =
+            ClusterExtension.shared(cluster -> cluster.withSyncDelay(Duration.ofSeconds(2))
+                    .start(3, "--snapshot-count=500", "--snapshot-catchup-entries=100"));
 
     @Override
     List<Scenario> scenarios() {

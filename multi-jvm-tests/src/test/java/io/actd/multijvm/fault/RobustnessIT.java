@@ -1,21 +1,21 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.ClusterExtension;
-import io.actd.multijvm.cluster.FaultInjector;
-import io.actd.testkit.fault.Fault;
-import io.actd.testkit.fault.Fault.Kind;
-import io.actd.testkit.fault.Fault.Target;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.cluster.FaultInjector;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.testkit.LogLines;
 import io.actd.testkit.Programs;
+import io.actd.testkit.fault.Fault;
+import io.actd.testkit.fault.Fault.Kind;
+import io.actd.testkit.fault.Fault.Target;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -75,7 +75,8 @@ class RobustnessIT {
 
     @ParameterizedTest(name = "{0} traffic, seed {1}")
     @MethodSource("runs")
-    void faultsInRandomOrder_historyPassesEtcdsValidation(String traffic, long seed, FaultCluster cluster) throws IOException {
+    void faultsInRandomOrder_historyPassesEtcdsValidation(String traffic, long seed, FaultCluster cluster)
+            throws IOException {
         cluster.withProxies().start(3);
         var directory = Files.createDirectories(Path.of("target", "robustness", traffic + "-" + seed));
         var logFile = directory.resolve("output.log");

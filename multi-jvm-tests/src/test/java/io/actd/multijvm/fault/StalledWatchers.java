@@ -1,6 +1,5 @@
 package io.actd.multijvm.fault;
 
-import io.actd.testkit.TestSize;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.multijvm.client.Await;
@@ -9,6 +8,7 @@ import io.actd.multijvm.client.WatchStreamClient;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.testkit.TestSize;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 

@@ -1,10 +1,10 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.ClusterExtension;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
@@ -34,7 +34,9 @@ class UpgradeIT {
     @Test
     void rollingUpgradeUnderLoad_membersOfBothReleasesLeadAndFollow(FaultCluster cluster) {
         // With so short a log, an empty member receives a snapshot.
-        Load load = cluster.withPreviousBuild().start(3, "--snapshot-catchup-entries=5").lightLoad(Duration.ofMillis(100));
+        Load load = cluster.withPreviousBuild()
+                .start(3, "--snapshot-catchup-entries=5")
+                .lightLoad(Duration.ofMillis(100));
         ClusterMember first = cluster.member(0);
         ClusterMember second = cluster.member(1);
         ClusterMember third = cluster.member(2);
@@ -79,7 +81,9 @@ class UpgradeIT {
 
     @Test
     void managedRollingUpgradeUnderLoad_keepsThreeVoters(FaultCluster cluster) {
-        var managed = cluster.withPreviousBuild().managed(4, "--voter-grace-period=30m").start();
+        var managed = cluster.withPreviousBuild()
+                .managed(4, "--voter-grace-period=30m")
+                .start();
         Load load = cluster.lightLoad(Duration.ofMillis(100));
 
         for (ClusterMember member : cluster.members().reversed()) {

@@ -82,7 +82,8 @@ class StandbyTutorialIT {
     }
 
     private void createObjects(KubeApiServer api) {
-        var objects = "---\n{apiVersion: v1, kind: ConfigMap, metadata: {generateName: load-}}\n".repeat(OBJECTS_PER_COMMAND);
+        var objects =
+                "---\n{apiVersion: v1, kind: ConfigMap, metadata: {generateName: load-}}\n".repeat(OBJECTS_PER_COMMAND);
         while (loads) {
             api.run("kubectl", objects, "create", "--validate=false", "--output=name", "--filename=-")
                     .out()

@@ -127,7 +127,8 @@ final class FailureReport {
                 header.add("dead leases");
                 row.add(cell(failure, measure, Outcome::deadLeases));
             } else if (measure == Measure.CALLS) {
-                int rounds = Math.max(ours.get(failure).size(), theirs.get(failure).size());
+                int rounds =
+                        Math.max(ours.get(failure).size(), theirs.get(failure).size());
                 header.add("measured");
                 row.add(Comparison.dated(rounds == 1 ? "1 round" : rounds + " rounds"));
             }

@@ -115,7 +115,8 @@ class SimulationTest {
     @Tag("slow")
     void newSeeds_violateNoInvariant() {
         long first = new SecureRandom().nextLong(1L << 40);
-        var plans = LongStream.range(first, first + NEW_SEEDS).mapToObj(Plan::of).toList();
+        var plans =
+                LongStream.range(first, first + NEW_SEEDS).mapToObj(Plan::of).toList();
         plans.forEach(plan -> System.out.println("new seed: " + plan.command()));
 
         assertNoneFailed(SimulationRunner.run(plans.iterator(), THREADS, false, System.out::println));

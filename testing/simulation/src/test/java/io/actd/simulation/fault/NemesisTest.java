@@ -111,8 +111,8 @@ class NemesisTest {
     void flippedBit_countsOnceStartFailsAndIsRepaired() {
         int rejectedStarts = 0;
         for (int variant = 0; variant < 4; variant++) {
-            rejectedStarts +=
-                    counted(new PlannedFault(AT, Kind.FLIPPED_BIT, 1, 0, variant)).getOrDefault(Kind.FLIPPED_BIT, 0);
+            rejectedStarts += counted(new PlannedFault(AT, Kind.FLIPPED_BIT, 1, 0, variant))
+                    .getOrDefault(Kind.FLIPPED_BIT, 0);
         }
         assertTrue(rejectedStarts >= 2, "a bit may do no harm: " + rejectedStarts);
     }
@@ -160,7 +160,11 @@ class NemesisTest {
         assertTrue(drawn.stream().allMatch(faults -> faults.size() <= 2));
         assertEquals(
                 10,
-                drawn.stream().flatMap(List::stream).map(PlannedFault::kind).distinct().count());
+                drawn.stream()
+                        .flatMap(List::stream)
+                        .map(PlannedFault::kind)
+                        .distinct()
+                        .count());
         assertEquals(List.of(), FaultGenerator.ofMinority(new SplittableRandom(1), 2, Duration.ZERO));
     }
 }

@@ -34,7 +34,8 @@ class SharedScenariosTest {
 
         var summary = SimulationRunner.run(plans.iterator(), 1, false, failure -> {});
 
-        assertEquals(List.of(), summary.failures().stream().map(Failure::toString).toList());
+        assertEquals(
+                List.of(), summary.failures().stream().map(Failure::toString).toList());
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.actd.testkit.fault;
 
 /**
- * Members and their clients, on which a {@link Scenario} can be played. The members are simulated or are real processes.
- * The cluster records what its clients see, and checks that history after the scenario.
+ * Members and their clients, on which a {@link Scenario} can be played. The members are simulated or are real
+ * processes. The cluster records what its clients see, and checks that history after the scenario.
  *
  * <p>Each method throws an {@link AssertionError} if the cluster does not behave as it must.
  */

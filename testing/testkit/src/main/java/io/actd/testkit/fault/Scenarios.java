@@ -80,7 +80,8 @@ public final class Scenarios {
     /** The member votes again without the help of an operator. */
     public static final Scenario LEADER_LOSES_DISK = survives("leader loses its disk", DISK_LOST, LEADER);
 
-    public static final Scenario SINGLE_MEMBER_KILLED = interrupts("only member killed", KILL).withMembers(1);
+    public static final Scenario SINGLE_MEMBER_KILLED =
+            interrupts("only member killed", KILL).withMembers(1);
 
     /** No other member has the data that the disk loses (track record D2). */
     public static final Scenario SINGLE_MEMBER_LOSES_POWER = Scenario.named("only member loses power")
@@ -141,7 +142,9 @@ public final class Scenarios {
                     .awaitWrites(100)
                     .repeat(2, briefPartition(Duration.ofMillis(1_500)))
                     .awaitWrites(100),
-            Scenario.named("a tenth of the packets lost").inject(LOSSY, ALL, 100).then(recovery()));
+            Scenario.named("a tenth of the packets lost")
+                    .inject(LOSSY, ALL, 100)
+                    .then(recovery()));
 
     /** Disks fail, or lose the data that was not synced. */
     public static final List<Scenario> DISK_FAULTS = List.of(

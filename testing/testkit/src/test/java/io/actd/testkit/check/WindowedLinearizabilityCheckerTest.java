@@ -89,7 +89,9 @@ class WindowedLinearizabilityCheckerTest {
                 List.of());
         assertEquals(
                 1,
-                WindowedLinearizabilityChecker.sample(history, 1, 1, 9).failures().size());
+                WindowedLinearizabilityChecker.sample(history, 1, 1, 9)
+                        .failures()
+                        .size());
     }
 
     /** The log has a write whose client got no response. */
