@@ -60,7 +60,7 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     private static final long SEED = Long.getLong("faults.seed", new Random().nextInt(Integer.MAX_VALUE));
 
     static {
-        System.out.println("The fault tests use -Dfaults.seed=" + SEED);
+        System.out.println("New seed of the fault tests in this JVM: -Dfaults.seed=" + SEED);
     }
 
     private final Random random = new Random(SEED);

@@ -23,32 +23,32 @@ import java.util.stream.Stream;
  * <p>A failed round keeps its output and the logs of its servers in {@code multi-jvm-tests/target/soak/SEED}.
  */
 final class RealProcesses {
-    private static final Duration COMMAND_TIMEOUT = Duration.ofHours(2);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofHours(5);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
     /** All tests of all modules except {@code multi-jvm-tests}, whose fault tests would take hours at this scale. */
     private static final String FULL_TESTS = """
-            mvn -B -pl '!multi-jvm-tests' verify -Dexcluded.tags=nothing -Dactd.windows=10000 \
+            mvn -B -pl '!multi-jvm-tests' verify -Pnightly -Dactd.windows=10000 \
             -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dfaults.scale=8 -Djoin.rounds=50""";
 
     /** The Pekko plugins again, with the newest Pekko and against etcd. */
     private static final String PLUGIN_TESTS = """
-            mvn -B -pl clients/pekko-persistence -am verify -Dexcluded.tags=nothing -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
+            mvn -B -pl clients/pekko-persistence -am verify -Pnightly -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
             -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' \
             -Dfailsafe.failIfNoSpecifiedTests=false""";
 
     private static final String MULTI_JVM_TESTS = """
-            mvn -B -Daot.skip=false -pl multi-jvm-tests -am verify -Dexcluded.tags=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
+            mvn -B -Daot.skip=false -pl multi-jvm-tests -am verify -Pnightly -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
             -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
 
     /** The multi-JVM tests that depend on the storage engine. */
     private static final String ENGINE_TESTS =
-            "CrashIT,PowerLostIT,SingleMemberPowerLostIT,MemberReplacedIT,DiskFullIT,CorruptStoreIT";
+            "ProcessFaultsIT,SingleMemberFaultsIT,SmallDisksIT,CorruptStoreIT";
 
     /** The average for {@code RepeatedKillsIT} at scale 1. */
-    private static final int KILLS_PER_SCALE = 45;
+    private static final int KILLS_PER_SCALE = 13;
 
-    private static final int MAX_KILLS_SCALE = 4;
+    private static final int MAX_KILLS_SCALE = 12;
 
     private final Path target = Path.of("multi-jvm-tests", "target");
     private final Totals totals;

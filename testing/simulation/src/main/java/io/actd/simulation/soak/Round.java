@@ -25,7 +25,7 @@ record Round(long seed, List<String> testNames, int scale) {
     private String arguments(String tests) {
         return """
                 -B -q -pl multi-jvm-tests -am verify -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
-                -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=%s -Dexcluded.tags=nothing -Dfaults.seed=%d \
+                -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=%s -Pslow -Dfaults.seed=%d \
                 -Dfaults.scale=%d -Dfaults.secure=%b""".formatted(tests, seed, scale, seed % 2 != 0);
     }
 }

@@ -10,7 +10,7 @@ import java.util.Random;
 final class Rounds {
     private static final double MAX_ROUND_SECONDS = 600;
     private static final double START_SECONDS = 30;
-    private static final double FIRST_GUESS_SECONDS = 20;
+    private static final double FIRST_GUESS_SECONDS = 60;
     private static final int MAX_SCALE = 3;
 
     private final List<String> testNames;

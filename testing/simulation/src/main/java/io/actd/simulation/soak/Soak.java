@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
         1. Control runs with disks that ignore syncs, and with members that keep their id on an empty disk. If \
         either goes undetected, the soak exits with status 3.
         2. A WAL of 64 KiB is truncated at every byte, and each of its bits is flipped.
-        3. All tests of all modules run in full, including those tagged slow or soak, unless --skip-full-tests is given.
+        3. All tests of all modules run in full, including those tagged slow or nightly, unless --skip-full-tests is given.
 
         Instead of MINUTES, --seeds and --kills give totals to reach. Both run at the same time, \
         without the three steps.
