@@ -25,8 +25,8 @@ class NemesisTest {
     private static final long LONG = 4_000_000_000L;
     private static final long HOUR = 3_600_000_000_000L;
 
-    /** Outlasts every fault of these tests, and the restart after it. */
-    private static final Duration LOAD = Duration.ofSeconds(13);
+    /** Outlasts every fault of these tests, and the restart or the replacement after it. */
+    private static final Duration LOAD = Duration.ofSeconds(20);
 
     /** A plan whose clients never pause for long, so that every fault takes effect. */
     private static final Plan BUSY = LongStream.rangeClosed(1, 1000)
