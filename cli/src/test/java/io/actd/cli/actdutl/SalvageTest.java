@@ -1,5 +1,6 @@
 package io.actd.cli.actdutl;
 
+import io.actd.testkit.TestSize;
 import static io.actd.cli.actdutl.DataDirBuilder.ENVIRONMENT;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -331,8 +332,11 @@ class SalvageTest {
                 .filter(file -> file.toFile().length() > 0
                         && !file.getFileName().toString().matches("LOG.*|.*\\.tmp"))
                 .toList();
+        var damages = List.of(Damage.values());
         for (var file : files) {
-            for (var damage : Damage.values()) {
+            // At the small size, the files get the kinds of damage in turn.
+            var next = damages.get(files.indexOf(file) % damages.size());
+            for (var damage : TestSize.of(List.of(next), damages)) {
                 var original = Files.readAllBytes(file);
                 damage.apply(file, random);
                 assertAll(
