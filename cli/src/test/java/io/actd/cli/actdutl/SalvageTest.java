@@ -1,6 +1,5 @@
 package io.actd.cli.actdutl;
 
-import io.actd.testkit.TestSize;
 import static io.actd.cli.actdutl.DataDirBuilder.ENVIRONMENT;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -45,6 +44,7 @@ import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
