@@ -187,8 +187,7 @@ class ConsumerIT {
     @Test
     void embeddedInApplication_usesItsLoggerAndIgnoresItsPekkoConfig() throws Exception {
         // The verifier loads classes that the code only mentions, such as those of Logback.
-        var output = projects.runMain(
-                "application", "-XX:+BytecodeVerificationRemote", "-Dport=" + Ports.free(), "-Doptional.features=true");
+        var output = projects.runMain("application", "-Dport=" + Ports.free(), "-Doptional.features=true");
         assertTrue(output.contains("serving at [https://127.0.0.1:"), output);
         assertTrue(output.contains("ready to serve client requests"), output);
     }

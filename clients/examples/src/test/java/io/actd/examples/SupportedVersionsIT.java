@@ -126,12 +126,8 @@ class SupportedVersionsIT {
 
     @Test
     void clientWithManyCallbacks_usesFewThreadsAndLetsThemBlock(ActdCluster cluster, Store store) throws Exception {
-        var output = projects.runMain(
-                jdk,
-                "client",
-                "-XX:ActiveProcessorCount=2",
-                "-XX:+BytecodeVerificationRemote",
-                "-Dendpoints=" + cluster.endpoints());
+        var output =
+                projects.runMain(jdk, "client", "-XX:ActiveProcessorCount=2", "-Dendpoints=" + cluster.endpoints());
 
         assertTrue(output.lines().anyMatch(line -> line.matches("peak threads: \\d\\d")), output);
         assertEquals(30, store.get("count").orElseThrow().asLong());
@@ -141,12 +137,8 @@ class SupportedVersionsIT {
     @ParameterizedTest
     @ValueSource(strings = {"oldest-scala3", "newest"})
     void supportedPekko_runsAllPlugins(String project, ActdCluster cluster) throws Exception {
-        var output = projects.runMain(
-                jdk,
-                project,
-                "-XX:+BytecodeVerificationRemote",
-                "-Dpekko.fail-mixed-versions=off",
-                "-Dendpoints=" + cluster.endpoints());
+        var output =
+                projects.runMain(jdk, project, "-Dpekko.fail-mixed-versions=off", "-Dendpoints=" + cluster.endpoints());
 
         assertEquals(
                 List.of(
