@@ -123,7 +123,8 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     /** Runs the members on the oldest supported JDK, if {@code -Dactd.jdk21} names its directory. */
     public FaultCluster onJdk21() {
         var home = System.getProperty("actd.jdk21", "");
-        if (!home.isEmpty()) environment.put("ACTD_JAVA_HOME", home);
+        if (home.isEmpty()) System.err.println("actd.jdk21 is not set, so the members run on the default JDK");
+        else environment.put("ACTD_JAVA_HOME", home);
         return this;
     }
 
