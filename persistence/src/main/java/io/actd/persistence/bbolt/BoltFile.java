@@ -7,8 +7,10 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Deque;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,34 @@ public final class BoltFile implements Closeable {
         void accept(byte[] key, byte[] value) throws IOException;
     }
 
+    /** The bytes of a file. */
+    public interface Input extends Closeable {
+        long size() throws IOException;
+
+        /** Reads some bytes at this position. Returns their number, or -1 at the end of the file. */
+        int read(ByteBuffer into, long position) throws IOException;
+
+        @Override
+        default void close() throws IOException {}
+    }
+
+    private record ChannelInput(FileChannel channel) implements Input {
+        @Override
+        public long size() throws IOException {
+            return channel.size();
+        }
+
+        @Override
+        public int read(ByteBuffer into, long position) throws IOException {
+            return channel.read(into, position);
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
+
     /**
      * The B+ tree of a bucket.
      *
@@ -48,17 +78,15 @@ public final class BoltFile implements Closeable {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Tree(long rootPage, byte[] inline, long parentPage) {}
 
-    private final FileChannel file;
+    private final Input file;
     private final MetaPage meta;
-    private final BitSet visitedPages = new BitSet();
-    private int level;
     /** The bytes read last. Pages still in use are slices of this buffer, so it is never reused. */
     private ByteBuffer readAhead = ByteBuffer.allocate(0);
 
     private long readAheadOffset;
     private final TreeMap<String, Tree> buckets = new TreeMap<>();
 
-    private BoltFile(FileChannel file) throws IOException {
+    private BoltFile(Input file) throws IOException {
         this.file = file;
         this.meta = latestMeta(file);
         long missing = sizeBytes() - file.size();
@@ -76,7 +104,11 @@ public final class BoltFile implements Closeable {
      * @throws CorruptBoltFileException if it is truncated, corrupt or not a bbolt file
      */
     public static BoltFile open(Path path) throws IOException {
-        var file = FileChannel.open(path);
+        return of(new ChannelInput(FileChannel.open(path)));
+    }
+
+    /** Like {@link #open}, for a file that is not accessed by its path. It takes over the input. */
+    public static BoltFile of(Input file) throws IOException {
         try {
             return new BoltFile(file);
         } catch (Throwable e) {
@@ -85,7 +117,7 @@ public final class BoltFile implements Closeable {
         }
     }
 
-    private static MetaPage latestMeta(FileChannel file) throws IOException {
+    private static MetaPage latestMeta(Input file) throws IOException {
         var first = meta(file, 0);
         MetaPage second = null;
         // The first meta page has the offset of the second. If the first is invalid, every possible offset is tried.
@@ -105,7 +137,7 @@ public final class BoltFile implements Closeable {
         return last;
     }
 
-    private static @Nullable MetaPage meta(FileChannel file, long at) throws IOException {
+    private static @Nullable MetaPage meta(Input file, long at) throws IOException {
         var bytes = ByteBuffer.allocate(MetaPage.BYTES);
         while (bytes.hasRemaining() && file.read(bytes, at + bytes.position()) >= 0) {}
         return MetaPage.decode(bytes.flip());
@@ -135,16 +167,26 @@ public final class BoltFile implements Closeable {
      * @throws CorruptBoltFileException at the first corrupt page, after the records before it were passed
      */
     public void read(String bucket, RecordConsumer records) throws IOException {
+        for (var cursor = cursor(bucket); cursor.next(); ) records.accept(cursor.key(), cursor.value());
+    }
+
+    /** Like {@link #read}, for a caller that takes one record at a time. The cursor is before the first one. */
+    public Cursor cursor(String bucket) throws IOException {
+        var cursor = new Cursor();
         var tree = buckets.get(bucket);
-        if (tree == null) return;
-        if (tree.rootPage != 0) read(page(tree.rootPage, tree.parentPage), null, null, records);
-        else read(new Page(tree.parentPage, ByteBuffer.wrap(tree.inline)), null, null, records);
-        // Allows the bucket to be read again.
-        visitedPages.clear();
+        if (tree == null) return cursor;
+        var root = tree.rootPage != 0
+                ? page(tree.rootPage, tree.parentPage, cursor.visitedPages)
+                : new Page(tree.parentPage, ByteBuffer.wrap(tree.inline));
+        cursor.path.push(new Position(root, null, null));
+        return cursor;
     }
 
     private void readBuckets() throws IOException {
-        read(page(meta.rootPage(), 0), null, null, (name, value) -> {
+        var cursor = new Cursor();
+        cursor.path.push(new Position(page(meta.rootPage(), 0, cursor.visitedPages), null, null));
+        while (cursor.next()) {
+            var value = cursor.value();
             if (value.length < BUCKET_HEADER_BYTES) {
                 throw new CorruptBoltFileException(meta.rootPage(), "a bucket without root");
             }
@@ -153,49 +195,87 @@ public final class BoltFile implements Closeable {
             if (root == 0 && inline.length < Page.HEADER_BYTES) {
                 throw new CorruptBoltFileException(meta.rootPage(), "a bucket of " + value.length + " bytes");
             }
-            buckets.put(new String(name, StandardCharsets.UTF_8), new Tree(root, inline, meta.rootPage()));
-        });
-        visitedPages.clear();
+            buckets.put(new String(cursor.key(), StandardCharsets.UTF_8), new Tree(root, inline, meta.rootPage()));
+        }
     }
 
-    /**
-     * Reads a subtree and checks the order of its keys.
-     *
-     * @param from inclusive lower bound, null for none
-     * @param to exclusive upper bound, null for none
-     */
-    private void read(Page page, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
-            throws IOException {
-        if (page.leaf) {
-            readLeaf(page, from, to, records);
-            return;
+    /** A page that is being read, with the bounds of its keys. */
+    private static final class Position {
+        final Page page;
+
+        /** The inclusive lower bound; null for none. */
+        final byte @Nullable [] from;
+
+        /** The exclusive upper bound; null for none. */
+        final byte @Nullable [] to;
+
+        int index = -1;
+        byte @Nullable [] previousKey;
+
+        Position(Page page, byte @Nullable [] from, byte @Nullable [] to) {
+            this.page = page;
+            this.from = from;
+            this.to = to;
         }
-        if (++level > MAX_DEPTH) throw new CorruptBoltFileException(page.id, "the tree is too deep");
-        byte[] before = null;
-        for (int i = 0; i < page.count; i++) {
-            var key = page.key(i);
+
+        /** Returns the key at the index, after checking its order. */
+        byte[] key() throws CorruptBoltFileException {
+            var key = page.key(index);
             // A branch's first key may be smaller than the key in its parent, because searches never compare it.
-            boolean ordered = (before == null || Arrays.compareUnsigned(before, key) < 0)
-                    && (i == 0 || from == null || Arrays.compareUnsigned(from, key) <= 0)
+            boolean ordered = (previousKey == null || Arrays.compareUnsigned(previousKey, key) < 0)
+                    && ((index == 0 && !page.leaf) || from == null || Arrays.compareUnsigned(from, key) <= 0)
                     && (to == null || Arrays.compareUnsigned(key, to) < 0);
-            if (!ordered) throw outOfOrder(page.id, i);
-            long child = page.child(i);
-            var next = i + 1 < page.count ? page.key(i + 1) : to;
-            read(page(child, page.id), i == 0 ? from : key, next, records);
-            before = key;
+            if (!ordered) throw outOfOrder(page.id, index);
+            previousKey = key;
+            return key;
         }
-        level--;
     }
 
-    private static void readLeaf(Page page, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
-            throws IOException {
-        var before = from;
-        for (int i = 0; i < page.count; i++) {
-            var key = page.key(i);
-            boolean ordered = before == null || Arrays.compareUnsigned(before, key) < (i == 0 ? 1 : 0);
-            if (!ordered || (to != null && Arrays.compareUnsigned(key, to) >= 0)) throw outOfOrder(page.id, i);
-            records.accept(key, page.value(i));
-            before = key;
+    /** The records of one bucket, in key order. */
+    public final class Cursor {
+        /** The pages from the current one up to the root. */
+        private final Deque<Position> path = new ArrayDeque<>();
+
+        private final BitSet visitedPages = new BitSet();
+        private byte[] key = {};
+        private byte[] value = {};
+
+        private Cursor() {}
+
+        /**
+         * Moves to the next record. Returns false if there is none.
+         *
+         * @throws CorruptBoltFileException at a corrupt page
+         */
+        public boolean next() throws IOException {
+            while (!path.isEmpty()) {
+                var at = path.peek();
+                var page = at.page;
+                if (!page.leaf && path.size() > MAX_DEPTH) {
+                    throw new CorruptBoltFileException(page.id, "the tree is too deep");
+                }
+                int i = ++at.index;
+                if (i == page.count) {
+                    path.pop();
+                } else if (page.leaf) {
+                    key = at.key();
+                    value = page.value(i);
+                    return true;
+                } else {
+                    var first = at.key();
+                    var end = i + 1 < page.count ? page.key(i + 1) : at.to;
+                    path.push(new Position(page(page.child(i), page.id, visitedPages), i == 0 ? at.from : first, end));
+                }
+            }
+            return false;
+        }
+
+        public byte[] key() {
+            return key;
+        }
+
+        public byte[] value() {
+            return value;
         }
     }
 
@@ -204,7 +284,7 @@ public final class BoltFile implements Closeable {
     }
 
     /** Reads a page with its overflow pages. */
-    private Page page(long id, long parent) throws IOException {
+    private Page page(long id, long parent, BitSet visitedPages) throws IOException {
         if (id < 2 || id >= meta.pages()) {
             throw new CorruptBoltFileException(
                     parent, "it refers to page " + Long.toUnsignedString(id) + " of " + meta.pages());

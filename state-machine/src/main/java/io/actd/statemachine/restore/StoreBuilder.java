@@ -41,10 +41,15 @@ public final class StoreBuilder implements AutoCloseable {
      * @param engine empty for the platform's default
      */
     public StoreBuilder(Environment environment, Path snapDir, Optional<StorageEngine> engine) throws IOException {
+        this(environment, snapDir, BackendFactory.forBulkLoad(engine));
+    }
+
+    /** Creates the store with a backend of this factory. Blocking I/O. */
+    public StoreBuilder(Environment environment, Path snapDir, BackendFactory backends) throws IOException {
         PlaceholderFile.ensure(environment, snapDir);
         var directory = snapDir.resolve(StoreDirectories.INITIAL_NAME);
         environment.disk().createDirectories(directory);
-        this.backend = BackendFactory.forBulkLoad(engine).open(directory, environment);
+        this.backend = backends.open(directory, environment);
     }
 
     /** Adds a record in etcd's format. */
