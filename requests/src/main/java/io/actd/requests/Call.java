@@ -340,6 +340,15 @@ public final class Call implements Requester {
         return checked;
     }
 
+    /**
+     * Checks all permissions of the operation, including those that {@link #permissions} leaves to the applier.
+     *
+     * @throws RequestException if the caller's token is invalid, or a permission is missing
+     */
+    public void authorizeCompletely() {
+        checkPermissions(AuthChecks.Mode.FULL);
+    }
+
     /** Authorizes the operation in the current state, and returns the permissions. */
     AuthChecks checkPermissions(AuthChecks.Mode mode) {
         boolean forStatus = policy.priority() == Priority.STATUS;

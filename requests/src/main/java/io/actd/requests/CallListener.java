@@ -3,6 +3,7 @@ package io.actd.requests;
 import com.google.protobuf.Message;
 import io.actd.protocol.RequestException;
 import io.actd.requests.scheduler.Flow;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,19 @@ public interface CallListener {
     }
 
     /**
+     * Delays an operation that is valid and authorized, or serves it in place of this member. It is also called for
+     * each nested operation of a client's call. Only the first listener that returns a stage counts.
+     *
+     * @param method of the client's call
+     * @return null to execute the operation at once, or a stage with the response. If that is empty, the member then
+     *     executes the operation. It must be empty for a {@link StreamOperation}
+     * @throws RequestException to reject the operation
+     */
+    default @Nullable CompletionStage<Optional<Message>> intercept(RpcMethod<?> method, Call call) {
+        return null;
+    }
+
+    /**
      * Reports a request that has ended in the transport, and so never became a call.
      *
      * @param queuedNanos how long it has waited for memory
@@ -58,7 +72,11 @@ public interface CallListener {
             return false;
         }
 
-        /** Reports a response that is about to be sent. A unary call has one if it succeeds. */
+        /**
+         * Reports a response that is about to be sent. A unary call has one if it succeeds.
+         *
+         * @throws RpcException to fail a stream instead
+         */
         default void onResponse(ResponseBody response) {}
 
         /**

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   accept → reserve memory → verify token → admit → validate → authorize
- *     → await feature → schedule → execute → respond
+ *     → await feature → intercept → schedule → execute → respond
  * </pre>
  *
  * <p>Each step ends by calling the next one, at once if it has nothing to wait for. The steps act only on what the
@@ -239,7 +239,7 @@ final class CallSteps {
                 ? Feature.EXTENSIONS
                 : call.policy().feature();
         if (feature == Feature.ETCD || call.member().state().members().allows(feature)) {
-            schedule();
+            intercept();
             return;
         }
         EtcdError.NOT_CAPABLE.throwIf(pollsLeft == 0 || someMemberLacks(feature));
@@ -259,8 +259,15 @@ final class CallSteps {
         });
     }
 
+    /** Step 8: shows the operation to the {@link CallListener}s, which may make it wait, or serve it themselves. */
+    private void intercept() {
+        var response = call.observers().intercept(call);
+        if (response == null) schedule();
+        else after(response, served -> served.map(call::body).ifPresentOrElse(this::complete, this::schedule));
+    }
+
     /**
-     * Step 8: waits for the call's turn. A command needs room in the log, and the {@link Proposer} checks the alarms
+     * Step 9: waits for the call's turn. A command needs room in the log, and the {@link Proposer} checks the alarms
      * for it. Any other operation needs a thread, unless it is a lookup.
      */
     private void schedule() {
@@ -289,7 +296,7 @@ final class CallSteps {
         runOn(work, () -> execute(work));
     }
 
-    /** Step 9: does the work, which ends with {@link #complete} or {@link #completeExceptionally}. */
+    /** Step 10: does the work, which ends with {@link #complete} or {@link #completeExceptionally}. */
     private void execute(Work work) {
         switch (call.operation()) {
             case StreamOperation stream when opensStream -> call.result().complete(stream.open(call));
@@ -323,7 +330,7 @@ final class CallSteps {
     }
 
     /**
-     * Step 10: encodes the response and ends the call. From here on the response holds the memory, in place of the
+     * Step 11: encodes the response and ends the call. From here on the response holds the memory, in place of the
      * request.
      */
     private void respond(ResponseBody body) {

@@ -3,6 +3,7 @@ package io.actd.requests;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,6 +64,17 @@ public final class Observers {
             call.fail(rejected);
             return null;
         }
+    }
+
+    /** Returns the first stage of a {@link CallListener#intercept}, or null if there is none. */
+    @Nullable
+    CompletionStage<Optional<Message>> intercept(Call call) {
+        if (method == null) return null;
+        for (var listener : call.processor().listeners) {
+            var response = listener.intercept(method, call);
+            if (response != null) return response;
+        }
+        return null;
     }
 
     /**
