@@ -160,6 +160,7 @@ socket-reuse-address: bool
 socket-reuse-port: bool
 standby-cacert: string
 standby-cert: string
+standby-forward-writes: bool
 standby-hash-interval: duration
 standby-key: string
 standby-of: urls

@@ -164,6 +164,7 @@ public enum EtcdError {
     STANDBY_CHANGED(182, 10, "actd: the state of the standby has changed meanwhile"),
     STANDBY_FAILED(183, 9, "actd: the standby cannot do that"),
     NOT_A_STANDBY(184, 9, "actd: this cluster is not a standby"),
+    STANDBY_CANNOT_FORWARD(185, 14, "actd: this standby cannot forward the request to its source"),
 
     // watch cancel reasons
     WATCH_RANGE_EMPTY(66, 3, "mvcc: watcher range is empty"),

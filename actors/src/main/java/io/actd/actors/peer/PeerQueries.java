@@ -41,7 +41,7 @@ public final class PeerQueries {
      * cancels it ends the query.
      *
      * @param request has an ID that this member has not sent to the peer before, not even from an earlier process
-     * @throws IllegalArgumentException if the request is not for a status, a report, records or a hash
+     * @throws IllegalArgumentException if the request belongs to no type of query
      */
     public CompletableFuture<Optional<Envelope>> ask(long peer, Envelope request, Duration timeout) {
         var key = new Key(peer, idOf(request));
@@ -97,6 +97,10 @@ public final class PeerQueries {
             case STATUS_RESPONSE -> List.of(in.getStatusResponse().getId());
             case REPORT_REQUEST -> List.of(in.getReportRequest().getId());
             case REPORT_RESPONSE -> List.of(in.getReportResponse().getId());
+            case FORWARDED_REVISIONS_REQUEST ->
+                List.of(in.getForwardedRevisionsRequest().getId());
+            case FORWARDED_REVISIONS_RESPONSE ->
+                List.of(in.getForwardedRevisionsResponse().getId());
             case RECORD_REQUEST -> List.of(in.getRecordRequest().getId());
             case RECORD_RESPONSE -> List.of(in.getRecordResponse().getId());
             case HASH_REQUEST ->

@@ -5,6 +5,7 @@ import io.actd.cli.common.CommandGroup;
 import io.actd.cli.common.PointInTime;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.StandbyChangeRequest;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
@@ -45,7 +46,7 @@ final class StandbyCommands extends CommandGroup {
             var phase = state.getPhase().name().toLowerCase(Locale.ROOT);
             var problem = state.getProblem().isEmpty() ? status.getSourceError() : state.getProblem();
             boolean promoted = state.getPromotedRevision() > 0;
-            if (!promoted && (state.getPhase() != Phase.FOLLOWING || !problem.isEmpty())) {
+            if (!promoted && (state.getPhase() != Phase.FOLLOWING || !problem.isEmpty() || state.getUsersOutdated())) {
                 exitStatus = CommandException.ERROR;
             }
             if (format().equals("json")) {
@@ -53,6 +54,13 @@ final class StandbyCommands extends CommandGroup {
                         .put("state", GoJson.object(state, true).put("phase", phase)));
                 return;
             }
+            printTable(cluster, phase, problem);
+        }
+
+        private void printTable(ClusterStatusResponse cluster, String phase, String problem) {
+            var status = cluster.getStandby();
+            var state = status.getState();
+            boolean promoted = state.getPromotedRevision() > 0;
             printLine("Source", state.getSource());
             printLine("Phase", phase);
             printLine("Progress", state.getProgress());
@@ -61,6 +69,7 @@ final class StandbyCommands extends CommandGroup {
                     cluster.getHeader().getRevision()
                             + (promoted ? ", took over at " + state.getPromotedRevision() : ""));
             if (!promoted) {
+                printLine("Writes", status.getForwardsWrites() ? "forwarded to the source" : "refused");
                 printLine(
                         "Lag",
                         String.format(
@@ -75,7 +84,11 @@ final class StandbyCommands extends CommandGroup {
                             ? "not compared yet"
                             : "agreed at revision " + state.getVerifiedRevision() + ", "
                                     + PointInTime.text(Instant.ofEpochMilli(state.getVerifiedUnixMillis())));
+            printLine("Aborted", state.getAbortReason());
             printLine("Problem", problem);
+            if (!promoted && state.getUsersOutdated()) {
+                println("The standby serves no data until it has copied the users again.");
+            }
         }
 
         private void printLine(String name, String value) {
@@ -103,11 +116,16 @@ final class StandbyCommands extends CommandGroup {
             description = {
                 "Takes over from the source without losing a write.",
                 "",
-                "It compares the hashes, fences the source with the alarm CORRUPT, copies the last changes, and opens for writes. If it is interrupted, repeat it or run \"standby abort\"."
+                "It refuses while the standby lags, or other clients use the source. Otherwise it compares the hashes, fences the source with the alarm CORRUPT, copies the last changes, and opens for writes. If that fails, the standby lifts the fence by itself."
             })
     static final class Promote extends Change {
         @Option(names = "--force", description = "takes over from a source that is lost, with its last writes")
         boolean force;
+
+        @Option(
+                names = "--ignore-clients",
+                description = "takes over although other clients write to the source or watch it")
+        boolean ignoreClients;
 
         @Option(names = "--bump-revision", description = "what --force adds to the revision (default 1000000000)")
         long bumpRevision;
@@ -117,11 +135,14 @@ final class StandbyCommands extends CommandGroup {
             if (bumpRevision != 0 && !force) throw badArguments("--bump-revision needs --force");
             send(
                     Action.PROMOTE,
-                    StandbyChangeRequest.newBuilder().setForce(force).setBumpRevision(bumpRevision));
+                    StandbyChangeRequest.newBuilder()
+                            .setForce(force)
+                            .setBumpRevision(bumpRevision)
+                            .setIgnoreClients(ignoreClients));
         }
     }
 
-    @Command(name = "abort", description = "Gives up an interrupted takeover, so that the source accepts writes again.")
+    @Command(name = "abort", description = "Gives up a running takeover, so that the source accepts writes again.")
     static final class Abort extends Change {
         @Override
         void run() {

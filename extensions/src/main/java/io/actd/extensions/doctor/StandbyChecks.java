@@ -1,5 +1,6 @@
 package io.actd.extensions.doctor;
 
+import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyStatus;
 import java.time.Duration;
 
@@ -9,6 +10,14 @@ record StandbyChecks(StandbyStatus status, long unixMillis, Findings found) {
 
     void run() {
         var state = status.getState();
+        if (state.getUsersOutdated() && state.getPromotedRevision() == 0) {
+            found.add("standby-users-outdated", "The standby cannot copy the users of its source, and serves no data")
+                    .setCritical(true)
+                    .setEvidence(evidence(lag()))
+                    .setAdvice(
+                            "If the source rejects the standby, write the current password to --standby-password-file on each member. If the source has just enabled authentication, restart them with that flag and --standby-user.");
+            if (state.getPhase() == StandbyState.Phase.FOLLOWING) return;
+        }
         switch (state.getPhase()) {
             case SEEDING, CLEARING ->
                 found.add("standby-seeding", "The standby has no complete copy yet")
@@ -34,7 +43,7 @@ record StandbyChecks(StandbyStatus status, long unixMillis, Findings found) {
                         .setCritical(true)
                         .setEvidence(evidence(lag()))
                         .setAdvice(
-                                "Unless it is still running, repeat \"actdctl standby promote\", or run \"actdctl standby abort\".");
+                                "The standby ends it by itself, for which it needs a leader that reaches the source.");
             case PROMOTED ->
                 found.add("standby-unfinished", "Leases that may be alive on the former source do not expire")
                         .setEvidence(

@@ -1,43 +1,55 @@
 package io.actd.extensions.standby;
 
+import com.google.protobuf.Message;
+import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.member.MemberApi;
 import io.actd.extensions.OpenedMember;
+import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.GoDuration;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
+import io.actd.protocol.extension.StandbyStatus;
 import io.actd.requests.maintenance.HealthRead;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** The member in this process, as the blocking tasks of a standby use it. Thread-safe. */
+/** The member in this process, with what its actors and its calls share as a standby. Thread-safe. */
 final class LocalMember {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** Runs the tasks, which read and write files. */
+    static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.standby-dispatcher");
 
     final OpenedMember opened;
     final MemberApi api;
     final StandbySettings settings;
     final Environment environment;
     final SourceChecks checks;
+    final SourceClient source;
+    final Conditions conditions;
+    final SourceRevision sourceRevision;
+    final SourceUsers sourceUsers;
+    final ForwardedRevisions forwardedRevisions = new ForwardedRevisions();
 
-    /** Held while a task copies the users, so that the member stores only one snapshot of the source at a time. */
-    final Object usersLock = new Object();
-
-    private volatile boolean closed;
-
-    LocalMember(OpenedMember opened, StandbySettings settings, Environment environment) {
+    LocalMember(OpenedMember opened, StandbySettings settings, Environment environment, SourceTransport transport) {
         this.opened = opened;
         this.api = opened.api();
         this.settings = settings;
         this.environment = environment;
         this.checks = new SourceChecks(opened.config(), environment);
+        var executor = opened.system().executionContext();
+        var blocking = opened.system().dispatchers().lookup(DISPATCHER);
+        this.source = SourceClient.of(transport, settings, environment.clock(), blocking, executor);
+        this.conditions = new Conditions(environment.clock(), executor);
+        this.sourceRevision = new SourceRevision(this);
+        this.sourceUsers = new SourceUsers(this);
     }
 
     StandbyState state() {
@@ -54,12 +66,34 @@ final class LocalMember {
                 .build();
     }
 
+    /** Returns this member's view, which is empty if the cluster has never been a standby. */
+    Optional<StandbyStatus> status() {
+        var state = visibleState();
+        if (state.getPhase() == Phase.NONE) return Optional.empty();
+        var status =
+                StandbyTable.acceptsWrites(state.getPhase()) ? StandbyStatus.newBuilder() : sourceRevision.status();
+        return Optional.of(status.setState(state)
+                .setForwardsWrites(settings.forwardsWrites())
+                .build());
+    }
+
+    boolean acceptsWrites() {
+        return StandbyTable.acceptsWrites(visibleState().getPhase());
+    }
+
     MvccStore store() {
         return api.state().store();
     }
 
     long revision() {
-        return api.state().appliedRevision();
+        return store().revision();
+    }
+
+    /** Returns the last revision that was copied from the source, also after a takeover. */
+    long copiedRevision() {
+        long revision = revision(); // read first, because a takeover changes the state before the revision
+        long promoted = state().getPromotedRevision();
+        return promoted > 0 ? promoted : revision;
     }
 
     long nanoTime() {
@@ -70,59 +104,36 @@ final class LocalMember {
         return Duration.ofNanos(nanoTime() - startNanos);
     }
 
-    Executor executor() {
-        return opened.system().dispatchers().lookup(DispatcherSelector.fromConfig("actd.standby-dispatcher"));
+    CompletionStage<?> delay(Duration time) {
+        return opened.processor().delay(time);
     }
 
-    /** Waits until this member has applied all that its own cluster has committed. */
-    void catchUp() {
-        join(opened.processor().call(new HealthRead(false), 0, RangeResponse.class));
+    /**
+     * Proposes an update. The future completes on the applier's thread.
+     *
+     * @param term the only term in which this member may append it, as its leader; 0 for any
+     */
+    CompletableFuture<?> propose(StandbyUpdate update, long term) {
+        var command = api.internalCommand(InternalRaftRequest.newBuilder()
+                .setUnixMillis(api.state().proposals().unixMillis())
+                .setStandbyUpdate(update));
+        Consumer<ResponseCallback> propose = term == 0
+                ? callback -> api.propose(command, callback)
+                : callback -> api.proposeInTerm(term, command, callback);
+        return ResponseCallback.ask(propose, Message.class);
     }
 
-    /** Waits for a result of the member, which may never come if the member stops. */
-    <T> T join(CompletionStage<T> result) {
-        var future = result.toCompletableFuture();
-        var completed = new CountDownLatch(1);
-        future.whenComplete((value, failure) -> completed.countDown());
-        while (!future.isDone()) {
-            requireOpen();
-            environment.clock().await(completed, Duration.ofSeconds(1));
-        }
-        return future.join();
+    /** Completes when this member has applied all that its own cluster has committed. */
+    CompletionStage<?> catchUp() {
+        return opened.processor().call(new HealthRead(false), 0, RangeResponse.class);
     }
 
-    /** Returns whether the condition has come true within this time. */
-    boolean await(Duration timeout, BooleanSupplier condition) {
-        for (long start = nanoTime();
-                !condition.getAsBoolean();
-                environment.clock().pause(POLL_NANOS)) {
-            requireOpen();
-            if (since(start).compareTo(timeout) > 0) return false;
-        }
-        return true;
-    }
-
-    void pause(Duration time) {
-        join(opened.processor().delay(time));
-    }
-
-    /** Waits until this member has a revision of the source, or throws. */
-    void awaitRevision(long wanted, Duration timeout) {
-        if (await(timeout, () -> revision() >= wanted)) return;
-        throw new StandbyException("the standby is at revision " + revision() + ", and has not reached the source's "
-                + wanted + " within " + GoDuration.format(timeout));
-    }
-
-    void requireOpen() {
-        StandbyException.throwIf(closed, "the member has stopped");
-    }
-
-    boolean isClosed() {
-        return closed;
-    }
-
-    /** Ends the tasks at their next step. They are not interrupted, which would close the files that they read. */
-    void close() {
-        closed = true;
+    /** Completes when this member has a revision of the source, or fails after the timeout. */
+    CompletionStage<?> awaitRevision(long wanted, Duration timeout) {
+        return conditions.await(timeout, () -> revision() >= wanted).thenAccept(isReached -> {
+            if (isReached) return;
+            throw new StandbyException("the standby is at revision " + revision()
+                    + ", and has not reached the source's " + wanted + " within " + GoDuration.format(timeout));
+        });
     }
 }

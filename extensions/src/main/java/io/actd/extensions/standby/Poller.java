@@ -2,58 +2,42 @@ package io.actd.extensions.standby;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.actd.grpc.client.RpcException;
-import io.actd.protocol.api.AuthGrpc;
-import io.actd.protocol.api.AuthStatusRequest;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseLeasesRequest;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.statemachine.lease.LeaseTable;
-import io.grpc.Status.Code;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies what a watch does not report: compactions, leases, and users with their roles. Blocking. */
-record Poller(LocalMember member, SourceClient source, UpdateProposer proposer) {
+/**
+ * Copies what a watch does not report from one member of the source: users with their roles, compactions and leases.
+ */
+record Poller(Attempt attempt, SourceMember from, UpdateProposer proposer) {
     static final int LEASES_PER_ENTRY = 2000;
 
     private static final Logger log = LoggerFactory.getLogger(Poller.class);
+    private static final int CALLS_IN_FLIGHT = 100;
 
-    void poll() throws IOException {
-        long revision = source.header(member).getRevision();
-        long known = member.store().compactedRevision();
-        long compacted = source.compactedRevision(known, revision);
-        if (compacted > known && compacted <= member.revision()) proposer.compact(compacted);
-        copyLeases();
-        copyUsers(false);
+    /**
+     * Copies everything, for a takeover.
+     *
+     * @param copiesUnknownUsers see {@link #copyUsers}
+     */
+    static CompletionStage<Void> poll(Attempt attempt, UpdateProposer proposer, boolean copiesUnknownUsers) {
+        return attempt.source.onAnyMember(from -> {
+            var poller = new Poller(attempt, from, proposer);
+            return poller.copyUsers(copiesUnknownUsers).thenCompose(done -> poller.copyCompactionAndLeases());
+        });
     }
 
-    private void copyLeases() {
-        var own = member.api.state().leases();
-        var ended = new HashSet<>(Lists.transform(own.all(), LeaseTable.LeaseInfo::leaseId));
-        var unknown = new ArrayList<Long>();
-        for (var lease : source.client()
-                .call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
-                .getLeasesList()) {
-            ended.remove(lease.getID());
-            if (!LeaseState.HELD.describes(own.find(lease.getID()))) unknown.add(lease.getID());
-        }
-        for (var ids : Iterables.partition(ended, LEASES_PER_ENTRY)) {
-            commit(StandbyUpdate.Leases.newBuilder().addAllEnded(ids));
-        }
-        for (var ids : Lists.partition(unknown, LEASES_PER_ENTRY)) {
-            member.checks.requireRoom(member.api.state(), 0);
-            var leases = StandbyUpdate.Leases.newBuilder();
-            for (var lease : source.timesToLive(ids)) {
-                if (lease.getGrantedTTL() > 0) leases.putAlive(lease.getID(), lease.getGrantedTTL());
-            }
-            commit(leases);
-        }
+    private LocalMember member() {
+        return attempt.member;
     }
 
     /**
@@ -61,78 +45,128 @@ record Poller(LocalMember member, SourceClient source, UpdateProposer proposer) 
      *
      * @param ifUnknown whether to copy them from etcd 3.4, which cannot tell whether they have changed
      */
-    void copyUsers(boolean ifUnknown) throws IOException {
-        if (!usersHaveChanged(ifUnknown)) return;
-        synchronized (member.usersLock) {
-            if (!usersHaveChanged(ifUnknown)) return;
-            source.header(member);
-            try (var snapshot = SourceSnapshot.download(member, source, this::report)) {
-                proposer.commit(snapshot.users());
+    CompletionStage<Void> copyUsers(boolean ifUnknown) {
+        return from.authStatus().thenCompose(status -> {
+            var own = member().api.state().auth();
+            boolean haveChanged = status.map(theirs ->
+                            theirs.getEnabled() != own.enabled() || theirs.getAuthRevision() != own.revision())
+                    .orElse(ifUnknown);
+            if (!haveChanged) return Stages.done();
+            return from.header(member())
+                    .thenCompose(header -> SourceSnapshot.using(
+                            attempt,
+                            from,
+                            line -> log.info("copying the users: {}", line),
+                            snapshot -> proposer.commit(snapshot.users())));
+        });
+    }
+
+    CompletionStage<Void> copyCompactionAndLeases() {
+        return copyCompaction().thenCompose(done -> copyLeases());
+    }
+
+    private CompletionStage<Void> copyCompaction() {
+        long known = member().store().compactedRevision();
+        return from.header(member())
+                .thenCompose(header -> from.compactedRevision(known, header.getRevision()))
+                .thenCompose(compacted -> compacted > known && compacted <= member().revision()
+                        ? proposer.compact(compacted)
+                        : Stages.done());
+    }
+
+    private CompletionStage<Void> copyLeases() {
+        // A lease that is copied after this line may be missing from the list, and must not count as ended.
+        var ended = new LinkedHashSet<>(Lists.transform(leases().all(), LeaseTable.LeaseInfo::leaseId));
+        return from.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
+                .thenCompose(list -> {
+                    var unknown = new ArrayList<Long>();
+                    for (var lease : list.getLeasesList()) {
+                        ended.remove(lease.getID());
+                        if (!LeaseState.HELD.describes(leases().find(lease.getID()))) unknown.add(lease.getID());
+                    }
+                    return attempt.forEach(
+                                    Iterables.partition(ended, LEASES_PER_ENTRY),
+                                    ids -> commit(
+                                            StandbyUpdate.Leases.newBuilder().addAllEnded(ids)))
+                            .thenCompose(done ->
+                                    attempt.forEach(Lists.partition(unknown, LEASES_PER_ENTRY), this::copyTimesToLive));
+                });
+    }
+
+    private CompletionStage<Void> copyTimesToLive(List<Long> ids) {
+        member().checks.requireRoom(member().api.state(), 0);
+        return timesToLive(ids).thenCompose(found -> {
+            var leases = StandbyUpdate.Leases.newBuilder();
+            for (var lease : found) {
+                if (lease.getGrantedTTL() > 0) leases.putAlive(lease.getID(), lease.getGrantedTTL());
             }
-        }
+            return commit(leases);
+        });
     }
 
-    private boolean usersHaveChanged(boolean ifUnknown) {
-        try {
-            var own = member.api.state().auth();
-            var status = source.client().call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-            return status.getEnabled() != own.enabled() || status.getAuthRevision() != own.revision();
-        } catch (RpcException e) {
-            if (e.code() != Code.UNIMPLEMENTED) throw e;
-            return ifUnknown;
-        }
-    }
-
-    private void report(String progress) {
-        StandbyException.throwIf(!proposer.isCurrent(), "this member no longer leads");
-        log.info("copying the users: {}", progress);
+    private CompletionStage<List<LeaseTimeToLiveResponse>> timesToLive(List<Long> ids) {
+        List<LeaseTimeToLiveResponse> responses = new ArrayList<>();
+        return attempt.forEach(Lists.partition(ids, CALLS_IN_FLIGHT), some -> Stages.all(
+                                some.stream().map(from::timeToLive).toList())
+                        .thenAccept(responses::addAll))
+                .thenApply(done -> responses);
     }
 
     /**
      * After a takeover, holds the copied leases that are alive on the fenced source, and releases the others. A client
      * that has stayed there can still renew its lease, and believes that it holds its locks.
      */
-    void holdLeasesThatLiveOnTheSource() {
-        var own = member.api.state().leases();
-        var copied = own.all().stream()
+    CompletionStage<Void> holdLeasesThatLiveOnTheSource() {
+        var copied = leases().all().stream()
                 .filter(LeaseState::isCopied)
                 .map(LeaseTable.LeaseInfo::leaseId)
                 .toList();
-        for (var ids : Lists.partition(copied, LEASES_PER_ENTRY)) {
-            long startNanos = member.nanoTime();
-            var leases = StandbyUpdate.Leases.newBuilder();
+        return attempt.forEach(Lists.partition(copied, LEASES_PER_ENTRY), this::holdOrRelease);
+    }
+
+    private CompletionStage<Void> holdOrRelease(List<Long> ids) {
+        long startNanos = member().nanoTime();
+        return timesToLive(ids).thenCompose(found -> {
+            var alive = StandbyUpdate.Leases.newBuilder();
             var ending = new ArrayList<Long>();
-            for (var theirs : source.timesToLive(ids)) {
-                var ours = own.find(theirs.getID());
+            for (var theirs : found) {
+                var ours = leases().find(theirs.getID());
                 if (ours == null) continue;
                 if (theirs.getTTL() <= 0) {
                     if (LeaseState.isHeld(ours)) ending.add(theirs.getID());
                 } else if (!LeaseState.HELD.describes(ours) || ours.ttlSeconds() != theirs.getGrantedTTL()) {
-                    leases.putAlive(theirs.getID(), theirs.getGrantedTTL());
+                    alive.putAlive(theirs.getID(), theirs.getGrantedTTL());
                 }
             }
-            commit(leases);
-            if (!ending.isEmpty()) releaseExpired(ending, startNanos);
-        }
+            return commit(alive)
+                    .thenCompose(done -> ending.isEmpty() ? Stages.done() : releaseExpired(ending, startNanos));
+        });
     }
 
     /**
      * A TTL of 0 may also mean less than a second. The lease has expired if the TTL is still 0 a second later, when a
      * renewal since the first reading would have left more.
      */
-    private void releaseExpired(List<Long> ids, long firstReadNanos) {
-        member.pause(Duration.ofSeconds(1));
-        var leases = StandbyUpdate.Leases.newBuilder();
-        for (var lease : source.timesToLive(ids)) {
-            boolean showsRenewal =
-                    lease.getGrantedTTL() > member.since(firstReadNanos).toSeconds() + 1;
-            if (lease.getTTL() < 0 || (lease.getTTL() == 0 && showsRenewal)) leases.addEnded(lease.getID());
-        }
-        commit(leases);
+    private CompletionStage<Void> releaseExpired(List<Long> ids, long firstReadNanos) {
+        return attempt.sleep(Duration.ofSeconds(1))
+                .thenCompose(slept -> timesToLive(ids))
+                .thenCompose(found -> {
+                    long seconds = member().since(firstReadNanos).toSeconds();
+                    var leases = StandbyUpdate.Leases.newBuilder();
+                    for (var lease : found) {
+                        boolean showsRenewal = lease.getGrantedTTL() > seconds + 1;
+                        if (lease.getTTL() < 0 || (lease.getTTL() == 0 && showsRenewal)) leases.addEnded(lease.getID());
+                    }
+                    return commit(leases);
+                });
     }
 
-    private void commit(StandbyUpdate.Leases.Builder leases) {
-        if (leases.getAliveCount() + leases.getEndedCount() == 0) return;
-        proposer.commit(StandbyUpdate.newBuilder().setLeases(leases));
+    private LeaseTable leases() {
+        return member().api.state().leases();
+    }
+
+    private CompletionStage<Void> commit(StandbyUpdate.Leases.Builder leases) {
+        if (leases.getAliveCount() + leases.getEndedCount() == 0) return Stages.done();
+        return proposer.commit(StandbyUpdate.newBuilder().setLeases(leases));
     }
 }

@@ -2,15 +2,14 @@ package io.actd.extensions.standby;
 
 import com.google.common.base.Throwables;
 import io.actd.actors.member.MemberConfig;
+import io.actd.extensions.standby.source.SourceException;
+import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.grpc.client.Channels;
-import io.actd.grpc.client.RpcClient;
-import io.actd.grpc.client.RpcException;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.wal.Wal;
 import io.actd.protocol.ByteSizes;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleListRequest;
@@ -19,6 +18,8 @@ import io.actd.statemachine.StateView;
 import io.actd.statemachine.auth.AuthState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,55 +37,68 @@ record SourceChecks(MemberConfig config, Environment environment) {
     /** What a stored key-value may have beyond the request that has put it. */
     private static final int RECORD_OVERHEAD_BYTES = 64;
 
-    /** Fails the start of a member without data. A source that does not respond only delays the seeding. */
-    void beforeFirstStart(StandbySettings settings) {
+    /**
+     * Fails the start of a member without data. A source that does not respond only delays the seeding. Blocks until
+     * the source has responded.
+     */
+    void beforeFirstStart(StandbySettings settings, Supplier<SourceTransport> transport) {
         if (Wal.exists(environment.disk(), config.walDir())) return;
-        try (var source = new SourceClient(settings)) {
+        try (var source = transport.get()) {
             if (settings.endpoints().stream().anyMatch(Channels::usesTls)) {
                 settings.tls().context();
             }
-            source.onAnyMember(source::header);
-            beforeSeeding(source, 0);
+            SourceClient.of(source, settings, environment.clock(), Runnable::run, Runnable::run)
+                    .onAnyMember(from -> from.header().thenCompose(header -> beforeSeeding(from, 0)))
+                    .toCompletableFuture()
+                    .join();
         } catch (IOException | RuntimeException e) {
             var reason = "cannot copy " + settings.source() + ": " + StandbyException.reason(e);
-            if (e instanceof RpcException denied
-                    && (denied.is(EtcdError.PERMISSION_DENIED) || denied.is(EtcdError.USER_EMPTY))) {
-                reason += "; --standby-user or --standby-cert must name a user with the root role";
-            }
-            if (!isUnanswered(e)) throw new UncheckedIOException(reason, new IOException(reason));
+            if (!isUnavailable(e)) throw new UncheckedIOException(reason, new IOException(reason));
             log.warn("{}; waiting for the source", reason);
         }
     }
 
-    private static boolean isUnanswered(Exception failure) {
-        if (Throwables.getCausalChain(failure).stream().anyMatch(SSLException.class::isInstance)) return false;
-        return (failure instanceof RpcException call && call.isUnanswered())
-                || (failure instanceof RpcClient.AuthenticationException login && login.isUnanswered());
+    /** Returns whether a call has failed because the source is down, unreachable or without a leader. */
+    static boolean isUnavailable(Throwable failure) {
+        return Stages.cause(failure) instanceof SourceException call
+                && call.isTransient()
+                && Throwables.getCausalChain(call).stream().noneMatch(SSLException.class::isInstance);
     }
 
     /** @param copiedBytes the size of what an earlier attempt has copied */
-    void beforeSeeding(SourceClient source, long copiedBytes) {
+    CompletionStage<Void> beforeSeeding(SourceMember from, long copiedBytes) {
         // Like a snapshot, this needs the root role.
-        source.client().call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
-        var status = source.status();
-        long bytes = status.getDbSizeInUse();
-        rejectIf(
-                config.quotaBytes() > 0 && bytes > config.quotaBytes(),
-                "the source has " + ByteSizes.text(bytes) + " of data, but --quota-backend-bytes allows only "
-                        + ByteSizes.text(config.quotaBytes()));
-        requireDiskSpace(status.getDbSize() + Math.max(0, bytes - copiedBytes));
-        long keys = source.keyCount(0);
-        rejectIf(
-                keys > environment.memory().of(Budget.STATE).limitBytes() / KEY_BYTES,
-                "the heap is too small for the source's " + keys + " keys: raise -Xmx in ACTD_JAVA_OPTS");
+        return from.call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
+                .thenCompose(roles -> from.status())
+                .thenCompose(status -> {
+                    long bytes = status.getDbSizeInUse();
+                    rejectIf(
+                            config.quotaBytes() > 0 && bytes > config.quotaBytes(),
+                            "the source has " + ByteSizes.text(bytes)
+                                    + " of data, but --quota-backend-bytes allows only "
+                                    + ByteSizes.text(config.quotaBytes()));
+                    requireDiskSpace(status.getDbSize() + Math.max(0, bytes - copiedBytes));
+                    return from.keyCount(0);
+                })
+                .thenAccept(keys -> rejectIf(
+                        keys > environment.memory().of(Budget.STATE).limitBytes() / KEY_BYTES,
+                        "the heap is too small for the source's " + keys + " keys: raise -Xmx in ACTD_JAVA_OPTS"));
+    }
+
+    boolean hasDiskSpace(long bytes) {
+        return missingDiskBytes(bytes) <= 0;
     }
 
     void requireDiskSpace(long bytes) {
-        long missing = DiskSpace.of(environment.disk(), config.dataDir(), config.diskReserveBytes())
-                .missingFor(bytes);
+        long missing = missingDiskBytes(bytes);
         rejectIf(
                 missing > 0,
                 "a copy of the source needs " + ByteSizes.text(missing) + " more free space in " + config.dataDir());
+    }
+
+    private long missingDiskBytes(long bytes) {
+        return DiskSpace.of(environment.disk(), config.dataDir(), config.diskReserveBytes())
+                .missingFor(bytes);
     }
 
     void requireEntrySize(String what, long bytes) {

@@ -1,172 +1,81 @@
 package io.actd.extensions.standby;
 
-import com.google.common.collect.Lists;
-import com.google.protobuf.ByteString;
-import io.actd.grpc.client.RpcClient;
-import io.actd.grpc.client.RpcException;
-import io.actd.grpc.client.RpcStream;
-import io.actd.protocol.EtcdError;
-import io.actd.protocol.api.KVGrpc;
-import io.actd.protocol.api.LeaseGrpc;
-import io.actd.protocol.api.LeaseTimeToLiveRequest;
-import io.actd.protocol.api.LeaseTimeToLiveResponse;
-import io.actd.protocol.api.MaintenanceGrpc;
-import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.ResponseHeader;
-import io.actd.protocol.api.StatusRequest;
-import io.actd.protocol.api.StatusResponse;
+import io.actd.extensions.standby.source.SourceException;
+import io.actd.extensions.standby.source.SourceTransport;
+import io.actd.persistence.environment.Clock;
 import java.net.URI;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
-/** A connection to one member of the source at a time. Blocking; not thread-safe. */
-final class SourceClient implements AutoCloseable {
-    /** As a key and as the end of a range, this selects all keys. */
-    static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
-
-    /** The timeout for a call that visits all keys or records. */
-    static final Duration SCAN_TIMEOUT = Duration.ofMinutes(5);
-
-    private static final int CALLS_IN_FLIGHT = 100;
-
-    private final StandbySettings settings;
-    private int position;
-    private @Nullable RpcClient client;
-
-    SourceClient(StandbySettings settings) {
-        this.settings = settings;
+/**
+ * Chooses among the members of the source. Thread-safe.
+ *
+ * @param preferred the position of the member that is tried first
+ * @param executor completes the stages of all calls
+ */
+record SourceClient(
+        SourceTransport transport, List<URI> endpoints, SourceLogin login, AtomicInteger preferred, Executor executor) {
+    /** @param blocking reads the file with the password */
+    static SourceClient of(
+            SourceTransport transport, StandbySettings settings, Clock clock, Executor blocking, Executor executor) {
+        var login = new SourceLogin(transport, settings, clock, blocking);
+        return new SourceClient(transport, settings.endpoints(), login, new AtomicInteger(), executor);
     }
 
-    URI endpoint() {
-        StandbyException.throwIf(!settings.isEnabled(), "this member runs without --standby-of");
-        return settings.endpoints()
-                .get(Math.floorMod(position, settings.endpoints().size()));
+    SourceClient completingOn(Executor other) {
+        return new SourceClient(transport, endpoints, login, preferred, other);
     }
 
-    RpcClient client() {
-        if (client == null) client = settings.newClient(endpoint());
-        return client;
+    List<SourceMember> members() {
+        StandbyException.throwIf(endpoints.isEmpty(), "this member runs without --standby-of");
+        return endpoints.stream()
+                .map(url -> new SourceMember(transport, url, login, executor))
+                .toList();
     }
 
-    /** Has the next call go to the next member, with a new login. */
-    void rotate() {
-        close();
-        position++;
+    /** Returns the member that has worked so far. */
+    SourceMember preferredMember() {
+        return members().get(preferred.get());
     }
 
-    /** Runs calls that may be repeated. It tries each member, and the first one twice, whose token may have expired. */
-    <T> T onAnyMember(Supplier<T> calls) {
-        for (int left = settings.endpoints().size(); ; left--) {
-            try {
-                return calls.get();
-            } catch (RpcException | RpcClient.AuthenticationException e) {
-                rotate();
-                if (left == 0) throw e;
-            }
-        }
+    /** Prefers the next member, unless another caller has already moved on from this one. */
+    void avoid(SourceMember failed) {
+        int position = endpoints.indexOf(failed.url());
+        preferred.compareAndSet(position, (position + 1) % endpoints.size());
     }
 
-    /** Makes a linearizable read. Afterwards the connected member has all that the source has acknowledged. */
-    ResponseHeader header() {
-        return client().call(KVGrpc.getRangeMethod(), anyKey().build()).getHeader();
+    /** Runs calls that may be repeated. It tries each member, and the first twice, whose connection may have died. */
+    <T> CompletionStage<T> onAnyMember(Function<SourceMember, CompletionStage<T>> calls) {
+        return Stages.start(() -> tryFrom(preferred.get(), endpoints.size(), calls));
     }
 
-    /**
-     * Like {@link #header()}, for the source of this standby.
-     *
-     * @throws StandbyException.Diverged if it is another cluster, or has lost revisions
-     */
-    ResponseHeader header(LocalMember member) {
-        long copied = member.revision();
-        var state = member.state();
-        if (state.getPromotedRevision() > 0) copied = state.getPromotedRevision();
-        var header = header();
-        if (state.getSourceClusterId() != 0 && header.getClusterId() != state.getSourceClusterId()) {
-            throw new StandbyException.Diverged("the source was replaced: %s belongs to cluster %x instead of %x"
-                    .formatted(endpoint(), header.getClusterId(), state.getSourceClusterId()));
-        }
-        if (header.getRevision() < copied) {
-            throw new StandbyException.Diverged("the source was restored or replaced: its revision has gone back from "
-                    + copied + " to " + header.getRevision());
-        }
-        return header;
-    }
-
-    private static RangeRequest.Builder anyKey() {
-        return RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true);
-    }
-
-    /** Counts the keys at a revision; 0 for the current one. */
-    long keyCount(long revision) {
-        return client().call(
-                        KVGrpc.getRangeMethod(),
-                        anyKey().setRangeEnd(ZERO).setRevision(revision).build(),
-                        SCAN_TIMEOUT)
-                .getCount();
-    }
-
-    StatusResponse status() {
-        return client().call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    private <T> CompletionStage<T> tryFrom(
+            int position, int retries, Function<SourceMember, CompletionStage<T>> calls) {
+        var member = members().get(position);
+        return Stages.recover(calls.apply(member), SourceException.class, failure -> {
+            if (failure.isRejection()) throw failure;
+            avoid(member);
+            if (retries == 0) throw failure;
+            return tryFrom((position + 1) % endpoints.size(), retries - 1, calls);
+        });
     }
 
     /**
-     * Returns the source's compacted revision if it is above {@code known} and 1, and otherwise {@code known}. It
-     * searches with reads, because a hash or a watch of old revisions would make the source read its whole history.
+     * Returns the followers, then the leader, and then the members that have not responded. Heavy work is done in that
+     * order, because it delays the writes of the member that does it.
      */
-    long compactedRevision(long known, long current) {
-        long low = Math.max(1, known);
-        if (!isCompacted(low)) return known;
-        long high = current;
-        while (high - low > 1) {
-            long middle = low + (high - low) / 2;
-            if (isCompacted(middle)) low = middle;
-            else high = middle;
-        }
-        // Another compaction during the search may have moved the boundary.
-        return isCompacted(high) ? known : high;
-    }
-
-    private boolean isCompacted(long revision) {
-        try {
-            client().call(
-                            KVGrpc.getRangeMethod(),
-                            anyKey().setSerializable(true).setRevision(revision).build());
-            return false;
-        } catch (RpcException e) {
-            if (e.is(EtcdError.COMPACTED)) return true;
-            throw e;
-        }
-    }
-
-    /** Returns the TTLs of leases, in order. The granted TTL is 0 for one that does not exist. */
-    List<LeaseTimeToLiveResponse> timesToLive(List<Long> leaseIds) {
-        var responses = new ArrayList<LeaseTimeToLiveResponse>();
-        for (var some : Lists.partition(leaseIds, CALLS_IN_FLIGHT)) {
-            var calls = new ArrayList<RpcStream<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>>();
-            try {
-                for (long id : some) {
-                    calls.add(client().stream(LeaseGrpc.getLeaseTimeToLiveMethod()));
-                    calls.getLast()
-                            .send(LeaseTimeToLiveRequest.newBuilder().setID(id).build(), true);
-                }
-                long nanos = StandbySettings.TIMEOUT.toNanos();
-                for (var call : calls) {
-                    for (var next = call.next(nanos); next != null; next = call.next(nanos)) responses.add(next);
-                }
-            } finally {
-                calls.forEach(RpcStream::close);
-            }
-        }
-        return responses;
-    }
-
-    /** Disconnects. A later call connects again. */
-    @Override
-    public void close() {
-        if (client != null) client.close();
-        client = null;
+    CompletionStage<List<SourceMember>> followersFirst() {
+        record Ranked(SourceMember member, SourceMember.Role role) {}
+        var members = members();
+        if (members.size() == 1) return Stages.of(members);
+        var roles = members.stream().map(member -> member.role().thenApply(role -> new Ranked(member, role)));
+        return Stages.all(roles.toList()).thenApply(ranked -> ranked.stream()
+                .sorted(Comparator.comparing(Ranked::role))
+                .map(Ranked::member)
+                .toList());
     }
 }

@@ -1,68 +1,182 @@
 package io.actd.extensions.standby;
 
-import io.actd.grpc.client.Snapshots;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.bbolt.BoltFile;
+import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.ProgressReporter;
+import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.SnapshotRequest;
+import io.actd.protocol.api.SnapshotResponse;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** A snapshot of the source in a temporary file, which closing deletes. Blocking I/O. */
-record SourceSnapshot(LocalMember member, Path path) implements Closeable {
-    private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(30);
+/** A snapshot of the source in a temporary file, which closing deletes. Confined to the actor of an {@link Attempt}. */
+final class SourceSnapshot implements Closeable {
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
 
-    /** @param progress receives a line every few seconds, and may throw to end the download */
-    static SourceSnapshot download(LocalMember member, SourceClient source, Consumer<String> progress)
-            throws IOException {
+    private final LocalMember member;
+    private final Consumer<String> progress;
+    private final Path path;
+    private final Disk.DiskFile file;
+    private final Hasher sha256 = Hashing.sha256().newHasher();
+    private @Nullable ProgressReporter download;
+    private long sizeBytes;
+
+    /** The last chunk of a snapshot is the checksum of all earlier ones. */
+    private ByteString lastChunk = ByteString.EMPTY;
+
+    private SourceSnapshot(LocalMember member, Consumer<String> progress) throws IOException {
+        this.member = member;
+        this.progress = progress;
         var directory = StoreReset.workDirectory(member.opened.config());
         member.environment.disk().createDirectories(directory);
-        var snapshot = new SourceSnapshot(member, directory.resolve(UUID.randomUUID() + ".db"));
-        try {
-            Snapshots.save(source.client(), snapshot.path, CHUNK_TIMEOUT.toNanos(), bytes -> {
-                member.checks.requireDiskSpace(bytes);
-                return new ProgressReporter(
-                        member.environment.clock(),
-                        "downloading a snapshot of the source",
-                        ProgressReporter.Unit.BYTES,
-                        bytes,
-                        progress)::add;
+        this.path = directory.resolve(Long.toHexString(member.api.nextRequestId()) + ".db");
+        this.file = member.environment.disk().open(path);
+    }
+
+    /**
+     * Downloads a snapshot, and deletes it when the stage of {@code body} has completed.
+     *
+     * @param progress receives a line every few seconds
+     */
+    static <T> CompletionStage<T> using(
+            Attempt attempt,
+            SourceMember from,
+            Consumer<String> progress,
+            Function<SourceSnapshot, CompletionStage<T>> body) {
+        return from.token()
+                .thenCompose(token -> attempt.using(
+                        UncheckedIo.get(() -> new SourceSnapshot(attempt.member, progress)),
+                        snapshot -> snapshot.download(attempt, from, token).thenCompose(done -> body.apply(snapshot))));
+    }
+
+    private CompletionStage<Void> download(Attempt attempt, SourceMember from, String token) {
+        return attempt.using(from.transport().connect(from.url()), connection -> {
+            var stream = connection.open(MaintenanceGrpc.getSnapshotMethod(), token);
+            var reader = new ResponseReader(attempt, stream, new ResponseDecoder(0, length -> {}));
+            reader.send(SnapshotRequest.getDefaultInstance(), true);
+            var received = attempt.repeat(() -> {
+                        while (reader.next() instanceof ResponseDecoder.End(var response)) {
+                            UncheckedIo.run(() -> append(SnapshotResponse.parseFrom(response)));
+                        }
+                        return reader.fill();
+                    })
+                    .toCompletableFuture();
+            attempt.checkEvery(StandbyTask.MIN_PAUSE, () -> {
+                if (received.isDone()) return false;
+                StandbyException.throwIf(
+                        reader.silence().compareTo(MAX_SILENCE) > 0, "the snapshot of the source has stalled");
+                return true;
             });
-            return snapshot;
-        } catch (IOException | RuntimeException e) {
-            snapshot.close();
-            throw e;
+            return received.thenRun(() -> StandbyException.throwIf(
+                    !Arrays.equals(lastChunk.toByteArray(), sha256.hash().asBytes()),
+                    "the snapshot of the source is incomplete, or its checksum is wrong"));
+        });
+    }
+
+    private void append(SnapshotResponse chunk) throws IOException {
+        var bytes = chunk.getBlob();
+        if (download == null) {
+            long total = chunk.getRemainingBytes() + bytes.size();
+            member.checks.requireDiskSpace(total);
+            download = reporter("downloading a snapshot of the source", total);
+        }
+        sha256.putBytes(lastChunk.asReadOnlyByteBuffer());
+        lastChunk = bytes;
+        file.write(bytes.asReadOnlyByteBuffer(), sizeBytes);
+        sizeBytes += bytes.size();
+        download.add(bytes.size());
+    }
+
+    private ProgressReporter reporter(String label, long totalBytes) {
+        return new ProgressReporter(
+                member.environment.clock(), label, ProgressReporter.Unit.BYTES, totalBytes, progress);
+    }
+
+    /** Returns a reporter for the bytes of the records that have been read. */
+    ProgressReporter startLoading() {
+        return reporter("loading the snapshot of the source", sizeBytes);
+    }
+
+    private BoltFile open() throws IOException {
+        return BoltFile.of(new BoltFile.Input() {
+            @Override
+            public long size() {
+                return sizeBytes;
+            }
+
+            @Override
+            public int read(ByteBuffer into, long position) throws IOException {
+                return file.read(into, position);
+            }
+        });
+    }
+
+    /** Returns the records of a bucket in order. Several cursors may be in use at a time. */
+    Records records(Bucket bucket) {
+        return UncheckedIo.get(() -> new Records(open().cursor(RecordCodec.text(bucket.etcdName()))));
+    }
+
+    /** A cursor that is at its first record from the beginning. */
+    static final class Records {
+        private final BoltFile.Cursor cursor;
+        private boolean hasRecord;
+
+        private Records(BoltFile.Cursor cursor) {
+            this.cursor = cursor;
+            advance();
+        }
+
+        boolean hasRecord() {
+            return hasRecord;
+        }
+
+        byte[] key() {
+            return cursor.key();
+        }
+
+        byte[] value() {
+            return cursor.value();
+        }
+
+        void advance() {
+            hasRecord = UncheckedIo.get(cursor::next);
         }
     }
 
-    /** Passes on the records of a bucket in order. The consumer may start another read. */
-    void read(Bucket bucket, BoltFile.RecordConsumer records) throws IOException {
-        try (var file = BoltFile.open(path)) {
-            file.read(RecordCodec.text(bucket.etcdName()), records);
-        }
+    private void read(Bucket bucket, BoltFile.RecordConsumer records) {
+        UncheckedIo.run(() -> open().read(RecordCodec.text(bucket.etcdName()), records));
     }
 
     /** Returns the compacted revision, or -1 if there is none. */
-    long compactedRevision() throws IOException {
+    long compactedRevision() {
         var latest = new LongAccumulator(Math::max, -1);
         read(Bucket.META, (key, value) -> latest.accumulate(RevisionRecords.compactedRevision(key, value)));
         return latest.get();
     }
 
     /** Returns the update that copies the users and roles (spec FM-71). */
-    StandbyUpdate.Builder users() throws IOException {
+    StandbyUpdate.Builder users() {
         var users = StandbyUpdate.Users.newBuilder().setRevision(1);
         read(Bucket.AUTH, (key, value) -> {
             var name = RecordCodec.text(key);
@@ -82,6 +196,10 @@ record SourceSnapshot(LocalMember member, Path path) implements Closeable {
 
     @Override
     public void close() throws IOException {
-        member.environment.disk().delete(path);
+        try {
+            file.close();
+        } finally {
+            member.environment.disk().delete(path);
+        }
     }
 }

@@ -2,29 +2,37 @@ package io.actd.extensions.standby;
 
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmRequest;
+import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.requests.Call;
 import io.actd.requests.CallListener;
 import io.actd.requests.GrpcStatus;
+import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
-import io.actd.statemachine.auth.AuthState;
-import io.actd.statemachine.operation.Operation;
+import io.actd.requests.cluster.StatusReport;
+import io.actd.requests.maintenance.PhysicalCompact;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation.AuditKind;
 import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Operation.Idempotence;
 import io.actd.statemachine.operation.Operation.Priority;
-import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses the writes of clients, hides an incomplete copy, and makes linearizable reads wait for the source. */
-record StandbyAdmission(Supplier<StandbyTasks> tasks) implements CallListener {
+/**
+ * Decides what a standby does with each call of a client. It hides a copy that is incomplete or has outdated users,
+ * makes linearizable reads wait for the source, and forwards or refuses writes.
+ *
+ * @param member starts the {@link Standby} if necessary, so it is not called while the cluster accepts writes
+ */
+record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) implements CallListener {
     /** The methods that work before the standby has the source's users, when anybody may call them. */
     private static final Set<String> ALWAYS = Set.of("Authenticate", "AuthStatus", "MemberList", "StandbyChange");
 
@@ -41,47 +49,55 @@ record StandbyAdmission(Supplier<StandbyTasks> tasks) implements CallListener {
             "Downgrade",
             "Defragment");
 
-    private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofMillis(20);
-    private static final int TAKEOVER_POLLS = 150;
+    static RequestException usersOutdated() {
+        return new RequestException(
+                EtcdError.STANDBY_BEHIND,
+                "it cannot copy the users and roles, for example because the source rejects its credentials");
+    }
+
+    private boolean isStandby(Call call) {
+        var phase = StandbyTable.of(call.state()).state().getPhase();
+        return phase == Phase.NONE ? settings.isEnabled() : !StandbyTable.acceptsWrites(phase);
+    }
+
+    private static boolean isAlwaysServed(RpcMethod<?> method, Call call) {
+        return call.policy().priority() == Priority.STATUS
+                || ALWAYS.contains(method.descriptor().getName());
+    }
+
+    /** A standby must not accept the fence of a second standby, because its own source would go on writing. */
+    private static boolean isMaintenance(RpcMethod<?> method, Call call) {
+        return MAINTENANCE.contains(method.descriptor().getName())
+                || (call.operation().request() instanceof AlarmRequest alarm
+                        && alarm.getAction() != AlarmRequest.AlarmAction.ACTIVATE);
+    }
+
+    private static boolean isWrite(Call call) {
+        return call.policy().idempotence() != Idempotence.READ_ONLY;
+    }
 
     @Override
     public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
-        var standby = tasks.get().member().visibleState();
-        if (StandbyTable.acceptsWrites(standby.getPhase())) return null;
-        var name = method.descriptor().getName();
-        if (call.policy().priority() == Priority.STATUS || ALWAYS.contains(name)) return null;
-        // A standby must not accept the fence of a second standby, because its own source would go on writing.
-        boolean isMaintenance = MAINTENANCE.contains(name)
-                || (call.operation().request() instanceof AlarmRequest alarm
-                        && alarm.getAction() != AlarmRequest.AlarmAction.ACTIVATE);
-        if (isMaintenance && standby.getSourceClusterId() != 0) return null;
-        if (!isMaintenance && call.policy().idempotence() != Idempotence.READ_ONLY) {
-            return awaitTakeover(call, TAKEOVER_POLLS);
+        if (!isStandby(call) || isAlwaysServed(method, call)) return null;
+        var state = member.get().visibleState();
+        if (state.getUsersOutdated()) throw RpcException.of(usersOutdated());
+        if (state.getPhase() != Phase.SEEDING && state.getPhase() != Phase.CLEARING) return null;
+        boolean isMaintenance = isMaintenance(method, call);
+        if (isMaintenance && state.getSourceClusterId() != 0) return null;
+        if (!isMaintenance && isWrite(call) && !settings.forwardsWrites()) {
+            throw new RpcException(EtcdError.STANDBY_READ_ONLY);
         }
-        if (standby.getPhase() == Phase.SEEDING || standby.getPhase() == Phase.CLEARING) {
-            throw RpcException.of(new RequestException(EtcdError.STANDBY_BEHIND, "the first copy is not complete"));
-        }
-        return method.descriptor().isServerStreaming() ? null : awaitSource(call.policy());
+        throw RpcException.of(new RequestException(EtcdError.STANDBY_BEHIND, "the first copy is not complete"));
     }
 
-    /** Only the request of a stream tells whether it is linearizable. */
+    /** Ends an open stream at its first response after the users have become outdated. */
     @Override
     public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
-        if (!method.descriptor().isServerStreaming()
-                || call.policy().consistency() != Consistency.LINEARIZABLE
-                || StandbyTable.acceptsWrites(
-                        tasks.get().member().visibleState().getPhase())) {
-            return null;
-        }
+        if (!method.descriptor().isServerStreaming() || !isStandby(call) || isAlwaysServed(method, call)) return null;
         return new Observer() {
             @Override
-            public @Nullable CompletionStage<?> onRequest(Message request) {
-                return awaitSource(method.operationOf(request, call.caller()).policy());
-            }
-
-            @Override
-            public boolean delaysRequests() {
-                return true;
+            public void onResponse(ResponseBody response) {
+                if (isStandby(call) && member.get().state().getUsersOutdated()) throw RpcException.of(usersOutdated());
             }
 
             @Override
@@ -89,22 +105,60 @@ record StandbyAdmission(Supplier<StandbyTasks> tasks) implements CallListener {
         };
     }
 
-    private @Nullable CompletionStage<?> awaitSource(Operation.Policy policy) {
-        return policy.consistency() == Consistency.LINEARIZABLE
-                ? tasks.get().sourceRevision().awaitCurrent()
+    @Override
+    public @Nullable CompletionStage<Optional<Message>> intercept(RpcMethod<?> method, Call call) {
+        if (!isStandby(call)) return null;
+        if (call.operation() instanceof StatusReport status
+                && status.asksForRequestIds()
+                && settings.forwardsWrites()) {
+            // The source would ignore the IDs, so the client must not count on them.
+            return call.execute(new StatusReport(status.request(), false), StatusResponse.class)
+                    .thenApply(Optional::of);
+        }
+        if (isAlwaysServed(method, call) || isMaintenance(method, call)) return null;
+        return route(method, call, member.get());
+    }
+
+    private @Nullable CompletionStage<Optional<Message>> route(RpcMethod<?> method, Call call, LocalMember standby) {
+        var forwardable = settings.forwardsWrites() ? Forwardable.of(call.operation()) : null;
+        if (forwardable != null
+                && (isWrite(call) || StandbyTable.follows(standby.state().getPhase()))) {
+            requireForwardable(method, call);
+            return new ForwardedCall<>(standby, call, forwardable).run();
+        }
+        if (isWrite(call)) return settings.forwardsWrites() && consistsOfCommands(call) ? null : refuse(standby);
+        return call.policy().consistency() == Consistency.LINEARIZABLE
+                ? standby.sourceRevision.awaitCurrent().thenApply(current -> Optional.empty())
                 : null;
     }
 
+    private static boolean consistsOfCommands(Call call) {
+        return call.operation() instanceof PhysicalCompact
+                || (call.policy().audit() == AuditKind.LOCK && !(call.operation() instanceof Command));
+    }
+
+    private static void requireForwardable(RpcMethod<?> method, Call call) {
+        var request = call.operation().request();
+        // The source may accept more, which this standby could not copy.
+        EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize()
+                > call.processor().settings().limits().maxRequestBytes());
+        var caller = call.caller();
+        boolean isNested = request.getClass() != method.prototype().getClass();
+        EtcdError.STANDBY_READ_ONLY.throwIf(
+                !isNested
+                        && call.policy().idempotence() == Idempotence.DEDUPLICATED
+                        && (caller.requestId() != null || !caller.putMetadata().equals(PutMetadata.NONE)),
+                "it cannot forward one with a request ID, a TTL or a sequential key");
+    }
+
     /** Refuses a write. During a takeover it first waits, because the fence sends the source's clients here. */
-    private CompletionStage<Done> awaitTakeover(Call call, int pollsLeft) {
-        var standby = tasks.get().member().visibleState();
-        if (StandbyTable.acceptsWrites(standby.getPhase())) return CompletableFuture.completedStage(Done.getInstance());
-        if (standby.getPhase() != Phase.FENCING || pollsLeft == 0) {
-            boolean isStranger = AuthState.of(call.state()).enabled() && call.userName() == null;
-            throw isStranger
-                    ? new RpcException(EtcdError.STANDBY_READ_ONLY)
-                    : RpcException.of(ReadOnlyStep.refusal(standby));
-        }
-        return call.processor().delay(TAKEOVER_POLL_INTERVAL).thenCompose(done -> awaitTakeover(call, pollsLeft - 1));
+    private static CompletionStage<Optional<Message>> refuse(LocalMember standby) {
+        return standby.conditions
+                .await(Takeover.MAX_PAUSE, () -> standby.state().getPhase() != Phase.FENCING)
+                .thenApply(hasEnded -> {
+                    var state = standby.visibleState();
+                    if (!StandbyTable.acceptsWrites(state.getPhase())) throw ReadOnlyStep.refusal(state);
+                    return Optional.empty();
+                });
     }
 }

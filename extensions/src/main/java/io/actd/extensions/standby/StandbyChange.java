@@ -8,11 +8,15 @@ import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.statemachine.operation.RootOperation;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
 
-/** Runs a {@link Takeover}. It goes on if its client disconnects, so that it does not leave the source fenced. */
-record StandbyChange(StandbyChangeRequest request, Supplier<StandbyTasks> tasks) implements Procedure, RootOperation {
+/** Has the {@link Standby} run an {@link OperatorCommand}, which goes on if its client disconnects. */
+record StandbyChange(StandbyChangeRequest request, Supplier<ActorRef<Standby.Command>> standby)
+        implements Procedure, RootOperation {
     @Override
     public Policy policy() {
         return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.STANDBY, BlockedBy.NONE, Idempotence.NONE)
@@ -22,7 +26,9 @@ record StandbyChange(StandbyChangeRequest request, Supplier<StandbyTasks> tasks)
     @Override
     public CompletionStage<StandbyChangeResponse> execute(Call call) {
         EtcdError.NOT_A_STANDBY.throwIf(StandbyTable.of(call.state()).state().getPhase() == Phase.NONE);
-        return tasks.get().run(request).thenApply(notes -> StandbyChangeResponse.newBuilder()
+        var result = new CompletableFuture<List<String>>();
+        standby.get().tell(new Standby.Change(request, result));
+        return result.thenApply(notes -> StandbyChangeResponse.newBuilder()
                 .setHeader(call.state().header())
                 .addAllNotes(notes)
                 .build());

@@ -1,9 +1,13 @@
 package io.actd.extensions.standby;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.Throwables;
+import io.actd.extensions.standby.source.SourceException;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.mvcc.read.ReadCompactedException;
+import io.actd.protocol.RequestException;
+import io.actd.requests.RpcException;
+import java.io.UncheckedIOException;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
 
 /** A step of the standby has failed, for a reason that is written for the operator. It may succeed later. */
 class StandbyException extends RuntimeException {
@@ -29,10 +33,33 @@ class StandbyException extends RuntimeException {
         if (condition) throw new StandbyException(reason);
     }
 
+    static Diverged restored(String evidence) {
+        return new Diverged("the source was restored or replaced: " + evidence);
+    }
+
+    static Diverged compactionUndone(long revision) {
+        return restored("it no longer has its compaction at revision " + revision);
+    }
+
+    /** Returns whether the source, the log or the disk can cause this failure of a task. Any other one is a bug. */
+    static boolean isExpected(Throwable failure) {
+        return failure instanceof StandbyException
+                || failure instanceof SourceException
+                || failure instanceof RequestException
+                || failure instanceof RpcException
+                || failure instanceof UncheckedIOException
+                || failure instanceof BackendClosedException
+                || failure instanceof ReadCompactedException;
+    }
+
     /** Returns the message of any failure, in a length that suits the replicated state. */
     static String reason(Throwable failure) {
-        var cause = failure instanceof CompletionException ? Throwables.getRootCause(failure) : failure;
+        var cause = Stages.cause(failure);
         var text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        if (cause instanceof SourceException call && call.isRejection()) {
+            text = "the source rejects the credentials of the standby: " + text
+                    + "; --standby-user or --standby-cert must name a user with the root role";
+        }
         // The client's advice names the flags of actdctl.
         return Ascii.truncate(
                 text.replace("--endpoints", "--standby-of").replaceAll("--(cacert|cert|key)\\b", "--standby-$1"),

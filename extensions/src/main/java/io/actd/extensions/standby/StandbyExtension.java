@@ -1,10 +1,15 @@
 package io.actd.extensions.standby;
 
+import com.google.common.base.Suppliers;
 import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
+import io.actd.extensions.standby.source.GrpcTransport;
+import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.persistence.backend.engine.StorageEngine;
+import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.StandbyState.Phase;
@@ -20,8 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the cluster that {@code --standby-of} names, serves StandbyChange, and provides {@link StatusSource}. */
@@ -30,6 +38,26 @@ public final class StandbyExtension implements Extension, StateExtension {
     public interface StatusSource {
         /** Returns this member's view, which is empty if the cluster has never been a standby. */
         Optional<StandbyStatus> status();
+    }
+
+    private final Function<Flags, SourceTransport> transports;
+    private final Function<Optional<StorageEngine>, BackendFactory> backends;
+
+    /** Creates the extension of a real process. */
+    public StandbyExtension() {
+        this(flags -> new GrpcTransport(StandbySettings.of(flags).tls()), BackendFactory::of);
+    }
+
+    /**
+     * Creates the extension of a simulated process.
+     *
+     * @param transports connects a member with these flags to its source
+     * @param backends opens the stores of a member that discards its data
+     */
+    public StandbyExtension(
+            Function<Flags, SourceTransport> transports, Function<Optional<StorageEngine>, BackendFactory> backends) {
+        this.transports = transports;
+        this.backends = backends;
     }
 
     /** A restore drops the bucket, so that the backup of a standby becomes an ordinary cluster. */
@@ -79,30 +107,52 @@ public final class StandbyExtension implements Extension, StateExtension {
     public void setUp(MemberSetup setup) {
         var settings = StandbySettings.of(setup.flags());
         var environment = setup.environment();
-        var tasks = new CompletableFuture<StandbyTasks>();
-        setup.onOpened(member -> tasks.complete(new StandbyTasks(new LocalMember(member, settings, environment))));
-        setup.addCallListener(new StandbyAdmission(tasks::join));
+        var opened = new CompletableFuture<OpenedMember>();
+        setup.onOpened(opened::complete);
+        // A member without the flag needs the actor only if its cluster turns out to be a standby.
+        Supplier<Running> running = Suppliers.memoize(() -> start(opened.join(), settings, setup));
+        Supplier<LocalMember> member = () -> running.get().member();
+        setup.addCallListener(new StandbyAdmission(settings, member));
         setup.addMethod(RpcMethod.of(
-                ExtensionGrpc.getStandbyChangeMethod(), request -> new StandbyChange(request, tasks::join)));
-        StatusSource source = () -> tasks.isDone() ? tasks.join().status() : Optional.empty();
+                ExtensionGrpc.getStandbyChangeMethod(),
+                request -> new StandbyChange(request, () -> running.get().actor())));
+        StatusSource source = () -> opened.isDone() && (settings.isEnabled() || phase(opened.join()) != Phase.NONE)
+                ? member.get().status()
+                : Optional.empty();
         setup.provide(StatusSource.class, source);
-        setup.onStarting(config -> new StoreReset(config, environment).runIfRequested());
+        setup.onStarting(config -> new StoreReset(config, environment, backends).runIfRequested());
         if (!settings.isEnabled()) return;
 
-        setup.onStarting(config -> new SourceChecks(config, environment).beforeFirstStart(settings));
-        setup.onOpened(member -> {
-            requireUnusedOrStandby(member);
-            tasks.join().start();
+        setup.onStarting(config -> new SourceChecks(config, environment)
+                .beforeFirstStart(settings, () -> transports.apply(setup.flags())));
+        setup.onOpened(started -> {
+            requireUnusedOrStandby(started);
+            var unused = running.get();
         });
         // Only now has the member applied its whole log.
         setup.onServing(StandbyExtension::requireUnusedOrStandby);
-        setup.onClosed(() -> tasks.thenAccept(started -> started.member().close()));
         registerMetrics(setup.metrics(), () -> source.status().orElse(StandbyStatus.getDefaultInstance()));
     }
 
+    private record Running(LocalMember member, ActorRef<Standby.Command> actor) {}
+
+    private Running start(OpenedMember opened, StandbySettings settings, MemberSetup setup) {
+        var transport = transports.apply(setup.flags());
+        opened.system().classicSystem().registerOnTermination((Runnable) transport::close);
+        var member = new LocalMember(opened, settings, setup.environment(), transport);
+        member.forwardedRevisions.serve(opened.api());
+        var reset = new StoreReset(opened.config(), setup.environment(), backends);
+        var actor = opened.system().systemActorOf(Standby.create(member, reset), "standby", Props.empty());
+        opened.api().watch(actor);
+        return new Running(member, actor);
+    }
+
+    private static Phase phase(OpenedMember member) {
+        return StandbyTable.of(member.api().state().current()).state().getPhase();
+    }
+
     private static void requireUnusedOrStandby(OpenedMember member) throws IOException {
-        var state = member.api().state().current();
-        if (Update.isUnused(state) || StandbyTable.of(state).state().getPhase() != Phase.NONE) return;
+        if (Update.isUnused(member.api().state().current()) || phase(member) != Phase.NONE) return;
         throw new IOException(
                 "the data directory \"" + member.config().dataDir()
                         + "\" belongs to a cluster that is not a standby: remove --standby-of, or start a new cluster in an empty directory");

@@ -29,14 +29,13 @@ record StandbySettings(
         String user,
         @Nullable Path passwordFile,
         Duration hashInterval,
+        boolean forwardsWrites,
         boolean requiresAuth) {
-    /** The timeout for connecting to the source, and for its short calls. */
-    static final Duration TIMEOUT = Duration.ofSeconds(5);
-
     static StandbySettings of(Flags flags) {
         return new StandbySettings(
                 flags.urls("standby-of").stream()
                         .map(url -> RpcClient.endpoint(url.text(), true))
+                        .distinct()
                         .toList(),
                 path(flags, "standby-cacert"),
                 path(flags, "standby-cert"),
@@ -44,6 +43,7 @@ record StandbySettings(
                 flags.text("standby-user"),
                 path(flags, "standby-password-file"),
                 flags.duration("standby-hash-interval"),
+                flags.bool("standby-forward-writes"),
                 flags.isDeclared("root-password-file") && !flags.isDefault("root-password-file"));
     }
 
@@ -76,14 +76,17 @@ record StandbySettings(
         return Joiner.on(',').join(endpoints);
     }
 
-    /** Returns a client for one member of the source, which connects at its first call. Reads the password. */
-    RpcClient newClient(URI endpoint) {
+    /** Returns whether the source may take a call of the standby for that of a user. */
+    boolean hasCredentials() {
+        return !user.isEmpty() || certificate != null;
+    }
+
+    /** Reads the password from its file. Blocking I/O. */
+    String password() {
         try {
-            var password = passwordFile == null
+            return passwordFile == null
                     ? ""
                     : CharMatcher.anyOf("\r\n").trimTrailingFrom(Files.readString(passwordFile));
-            return new RpcClient(
-                    new RpcClient.Settings(List.of(endpoint), tls(), Duration.ZERO, TIMEOUT, user, password, ""));
         } catch (IOException e) {
             throw new StandbyException("cannot read --standby-password-file: " + e);
         }

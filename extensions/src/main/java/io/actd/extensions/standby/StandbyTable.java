@@ -28,6 +28,8 @@ final class StandbyTable implements Table {
     private final BufferedBackend backend;
     private volatile StandbyState state;
 
+    private volatile Runnable listener = () -> {};
+
     // Writer thread only.
     private int fragments;
     private ByteString lastFragmentKey = ByteString.EMPTY;
@@ -85,6 +87,15 @@ final class StandbyTable implements Table {
     void setState(StandbyState next) {
         backend.put(BUCKET, STATE, next.toByteArray());
         state = next;
+    }
+
+    /** Sets what runs on the writer's thread after each {@link Update}. It must not block. */
+    void setListener(Runnable onUpdate) {
+        listener = onUpdate;
+    }
+
+    void onUpdated() {
+        listener.run();
     }
 
     @Override

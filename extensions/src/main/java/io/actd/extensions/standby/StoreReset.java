@@ -19,6 +19,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Removes the keys and leases from the files of a stopped member, because the revision of a running one cannot go back.
@@ -27,7 +31,8 @@ import java.util.List;
  * <p>The applied entries are dropped from the WAL, so that no member replays the old data. The member also enters a new
  * cluster incarnation, so that neither a peer that has not been reset nor a backup mixes the two histories.
  */
-record StoreReset(MemberConfig config, Environment environment) {
+record StoreReset(
+        MemberConfig config, Environment environment, Function<Optional<StorageEngine>, BackendFactory> backends) {
     // These markers let a start continue after a crash.
     private static final String REQUESTED = "reset-requested";
     private static final String PREPARED = "reset-prepared";
@@ -40,10 +45,25 @@ record StoreReset(MemberConfig config, Environment environment) {
         return config.dataDir().resolve("member").resolve("standby");
     }
 
-    /** Has the next start reset the member, whose flushed store must be in the phase CLEARING. */
-    void request() {
-        UncheckedIo.run(
-                () -> environment.disk().createDirectories(workDirectory(config).resolve(REQUESTED)));
+    /**
+     * Has the member restart and reset itself, once its flushed store is in the phase CLEARING. It waits for the peers
+     * first, because they cannot learn the phase from a member of the new incarnation.
+     */
+    CompletionStage<?> requestAndReopen(Attempt attempt) {
+        var api = attempt.member.api;
+        long index = api.state().appliedIndex();
+        return attempt.await(api.afterFlush())
+                .thenCompose(flushed -> attempt.repeat(() -> attempt.sleep(StandbyTask.MIN_PAUSE)
+                        .thenCompose(slept -> attempt.await(api.statuses()))
+                        .thenApply(peers -> peers.stream()
+                                .anyMatch(peer -> peer.getReachable() && peer.getAppliedIndex() < index))))
+                .thenCompose(known -> {
+                    UncheckedIo.run(() -> environment
+                            .disk()
+                            .createDirectories(workDirectory(config).resolve(REQUESTED)));
+                    attempt.member.opened.reopen().accept("the standby is seeded again");
+                    return new CompletableFuture<>(); // the task ends with the member
+                });
     }
 
     void runIfRequested() {
@@ -71,10 +91,12 @@ record StoreReset(MemberConfig config, Environment environment) {
         disk.delete(sibling(snapDir, ".new"));
         disk.delete(sibling(walDir, ".new"));
         var wal = Wal.read(disk, walDir);
-        var opened = new StoreDirectories(BackendFactory.NATIVE, environment, snapDir).openFor(wal);
+        var opened = new StoreDirectories(backends.apply(Optional.empty()), environment, snapDir).openFor(wal);
         try (var old = opened.backend();
                 var store = new StoreBuilder(
-                        environment, sibling(snapDir, ".new"), StorageEngine.of(snapDir.resolve(opened.name())))) {
+                        environment,
+                        sibling(snapDir, ".new"),
+                        backends.apply(StorageEngine.of(snapDir.resolve(opened.name()))))) {
             for (var bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY, Bucket.LEASE, StandbyTable.BUCKET))) {
                 try (var records = old.scan(bucket, new byte[0], null)) {
                     while (records.next()) store.put(bucket, records.key(), records.value());

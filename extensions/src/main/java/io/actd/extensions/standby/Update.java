@@ -68,7 +68,11 @@ record Update(StandbyUpdate request) implements InternalCommand {
                     case COMPACT_REVISION -> compact(state.store(), phase == Phase.SEEDING);
                     case UPDATE_NOT_SET -> throw new RequestException(EtcdError.INVALID_REQUEST);
                 };
-        return Effect.writing(COPIED, effect);
+        return Effect.writing(COPIED, () -> {
+            var result = effect.apply();
+            StandbyTable.of(state).onUpdated();
+            return result;
+        });
     }
 
     private static void require(boolean isCurrent) {

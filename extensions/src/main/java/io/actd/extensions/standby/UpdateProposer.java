@@ -1,22 +1,20 @@
 package io.actd.extensions.standby;
 
-import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.actors.api.LogMemory;
-import io.actd.actors.api.ResponseCallback;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
-import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
 import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
- * Proposes the updates of one task in order, without waiting for each. They are valid only in the epoch in which the
- * task has begun. After a failure the task must begin again from the applied state. Blocking; not thread-safe.
+ * Proposes the updates of one {@link Attempt} in order, without waiting for each. They are valid only in the epoch in
+ * which it was created. After a failure the task must begin again from the applied state. Confined to the task's actor.
  */
 final class UpdateProposer {
     private static final int BATCH_BYTES = 128 << 10;
@@ -25,24 +23,28 @@ final class UpdateProposer {
     /** Counted for each entry, which limits the number of small ones in flight. */
     private static final int ENTRY_BYTES = 2048;
 
+    /** Limits the time for which {@link #produce} occupies its actor. */
+    private static final int STEPS_PER_MESSAGE = 10_000;
+
     private record InFlight(CompletableFuture<?> applied, long bytes) {}
 
-    /** The state when the task began. */
+    /** The state when the proposer was created. */
     final StandbyState state;
 
+    private final Attempt attempt;
     private final LocalMember member;
     private final long term;
     private final long maxInFlightBytes;
-    private final Queue<InFlight> inFlight = new ArrayDeque<>();
+    private final Deque<InFlight> inFlight = new ArrayDeque<>();
     private long inFlightBytes;
 
     private final StandbyUpdate.Records.Builder batch = StandbyUpdate.Records.newBuilder();
     private long batchBytes;
     private long lastRevision;
 
-    /** @param term the only term in which this member may append the updates, as its leader; 0 for any */
-    UpdateProposer(LocalMember member, long term) {
-        this.member = member;
+    UpdateProposer(Attempt attempt, long term) {
+        this.attempt = attempt;
+        this.member = attempt.member;
         this.term = term;
         this.state = member.state();
         this.maxInFlightBytes = Math.min(
@@ -51,18 +53,12 @@ final class UpdateProposer {
         batch.setAfterRevision(lastRevision);
     }
 
-    /** Returns whether the member still runs, and leads if the task needs that. */
-    boolean isCurrent() {
-        var status = member.api.status();
-        return !member.isClosed() && (term == 0 || (status.isLeader() && status.term() == term));
-    }
-
-    /** Returns the revision of the last added record, or else that of the store when the task began. */
+    /** Returns the revision of the last added record, or else that of the store when the proposer was created. */
     long lastRevision() {
         return lastRevision;
     }
 
-    /** Adds the next record of the source's bucket {@code key}. */
+    /** Adds the next record of the source's bucket {@code key}. The caller must heed {@link #hasRoom}. */
     void add(byte[] key, byte[] value) {
         member.checks.requireEntrySize("a key-value", value.length);
         long revision = RevisionKeys.main(key);
@@ -99,51 +95,84 @@ final class UpdateProposer {
         batchBytes = 0;
     }
 
+    /** Runs a step that may add a record whenever there is room for one, until the step returns false. */
+    CompletionStage<Void> produce(BooleanSupplier step) {
+        return attempt.repeat(() -> {
+            for (int steps = 0; steps < STEPS_PER_MESSAGE && hasRoom(); steps++) {
+                if (!step.getAsBoolean()) return Stages.of(false);
+            }
+            return awaitRoom().thenApply(room -> true);
+        });
+    }
+
     /** Compacts after the added records, and waits for that. During the seeding, this may advance the revision. */
-    void compact(long revision) {
+    CompletionStage<Void> compact(long revision) {
         endRevision();
         // A compaction names no revision that it follows, so it would skip the records of a rejected proposal.
-        awaitApplied();
-        commit(StandbyUpdate.newBuilder().setCompactRevision(revision));
-        lastRevision = Math.max(lastRevision, revision);
-        batch.setAfterRevision(lastRevision);
+        return awaitApplied()
+                .thenCompose(applied -> commit(StandbyUpdate.newBuilder().setCompactRevision(revision)))
+                .thenRun(() -> {
+                    lastRevision = Math.max(lastRevision, revision);
+                    batch.setAfterRevision(lastRevision);
+                });
     }
 
     /** Merges a change into the replicated state, and waits until it is applied. */
-    void commit(StandbyState.Builder change) {
-        commit(StandbyUpdate.newBuilder().setState(change));
+    CompletionStage<Void> commit(StandbyState.Builder change) {
+        return commit(StandbyUpdate.newBuilder().setState(change));
     }
 
     /** Proposes an update, and waits until it and all earlier ones are applied. */
-    void commit(StandbyUpdate.Builder update) {
+    CompletionStage<Void> commit(StandbyUpdate.Builder update) {
         send(update);
-        awaitApplied();
+        return awaitApplied();
     }
 
-    void awaitApplied() {
-        while (!inFlight.isEmpty()) awaitOldest();
-    }
-
-    private void send(StandbyUpdate.Builder update) {
-        var api = member.api;
-        var command = api.internalCommand(InternalRaftRequest.newBuilder()
-                .setUnixMillis(api.state().proposals().unixMillis())
-                .setStandbyUpdate(update.setEpoch(state.getEpoch())));
-        long bytes = command.heldBytes() + ENTRY_BYTES;
-        while (!inFlight.isEmpty()
-                && (inFlight.peek().applied().isDone() || inFlightBytes + bytes > maxInFlightBytes)) {
-            awaitOldest();
-        }
-        Consumer<ResponseCallback> propose = term == 0
-                ? callback -> api.propose(command, callback)
-                : callback -> api.proposeInTerm(term, command, callback);
-        inFlight.add(new InFlight(ResponseCallback.ask(propose, Message.class), bytes));
+    /** Proposes an update. If it fails, a later call of this proposer does. */
+    void send(StandbyUpdate.Builder update) {
+        var command = update.setEpoch(state.getEpoch()).build();
+        long bytes = (long) command.getSerializedSize() + ENTRY_BYTES;
+        inFlight.add(new InFlight(member.propose(command, term), bytes));
         inFlightBytes += bytes;
     }
 
-    private void awaitOldest() {
-        var oldest = inFlight.remove();
-        inFlightBytes -= oldest.bytes();
-        member.join(oldest.applied());
+    /**
+     * Returns whether another record may be added.
+     *
+     * @throws java.util.concurrent.CompletionException if a proposal has failed
+     */
+    boolean hasRoom() {
+        while (!inFlight.isEmpty() && inFlight.peek().applied().isDone()) {
+            var oldest = inFlight.remove();
+            inFlightBytes -= oldest.bytes();
+            oldest.applied().join();
+        }
+        return inFlightBytes < maxInFlightBytes;
+    }
+
+    /** Waits until a quarter of the room is free, so that the actor does not wake up for each entry. */
+    CompletionStage<?> awaitRoom() {
+        if (hasRoom()) return Stages.done();
+        long excessBytes = inFlightBytes - maxInFlightBytes * 3 / 4;
+        var needed = inFlight.getFirst();
+        for (var entry : inFlight) {
+            if (excessBytes <= 0) break;
+            excessBytes -= entry.bytes();
+            needed = entry;
+        }
+        return afterOldestAnd(needed);
+    }
+
+    CompletionStage<Void> awaitApplied() {
+        return attempt.repeat(() -> {
+            hasRoom();
+            return inFlight.isEmpty() ? Stages.of(false) : afterOldestAnd(inFlight.getLast());
+        });
+    }
+
+    /** The stage does not fail, because only the oldest failure is a cause. {@link #hasRoom} throws that one. */
+    private CompletionStage<Boolean> afterOldestAnd(InFlight entry) {
+        return attempt.await(CompletableFuture.allOf(inFlight.getFirst().applied(), entry.applied()))
+                .handle((applied, failure) -> true);
     }
 }

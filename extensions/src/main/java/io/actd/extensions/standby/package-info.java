@@ -3,14 +3,19 @@
  *
  * <pre>
  *   source ── snapshot ──► Seeder ─────┐
- *          ── watch ─────► Replicator ─┤
+ *          ── watches ───► Replicator ─┤
  *          ── polls ─────► Poller ─────┼─► UpdateProposer ─► log ─► Update ─► store, StandbyTable
  *          ── hashes ────► Verifier ───┤
  *          ◄─ fence ────── Takeover ───┘
+ *          ◄─ writes ───── ForwardedCall ◄── StandbyAdmission ◄── clients
  * </pre>
  *
- * <p>{@code StandbyTasks} runs the first four on the leader. A takeover runs on the member that the operator has
- * called. On every member, {@code SourceRevision} measures the lag, and {@code StandbyAdmission} refuses writes.
+ * <p>Start at the actor {@code Standby}, which has one behavior for each phase. On the leader it runs each of the first
+ * five as a {@code StandbyTask}. An {@code OperatorCommand} runs on the member that the operator has called. On every
+ * member, {@code SourceRevision} measures the lag, and {@code StandbyAdmission} forwards or refuses writes.
+ *
+ * <p>This package has no threads or sockets, so the simulation runs it. They are behind the interface
+ * {@code SourceTransport}.
  */
 @NullMarked
 package io.actd.extensions.standby;

@@ -35,12 +35,12 @@ public final class Channels {
     private Channels() {}
 
     /**
-     * Returns a channel that is connected.
+     * Returns a channel that is connected. Blocks until it is.
      *
      * @throws IOException if the first attempt to connect fails or times out; an {@link EOFException} if the server has
      *     closed it
      */
-    static ManagedChannel connect(URI endpoint, TlsOptions tls, long timeoutNanos)
+    public static ManagedChannel connect(URI endpoint, TlsOptions tls, long timeoutNanos)
             throws IOException, InterruptedException {
         var builder = builder(endpoint)
                 .eventLoopGroup(EVENT_LOOP)

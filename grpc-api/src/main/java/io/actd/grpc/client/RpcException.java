@@ -33,7 +33,7 @@ public final class RpcException extends RuntimeException {
      * Converts the status of a call. A broken connection or a reset stream is {@link Code#UNAVAILABLE}, so that watches
      * resume after it.
      */
-    static RpcException of(Status status) {
+    public static RpcException of(Status status) {
         var cause = status.getCause();
         if (cause != null) return new RpcException(Code.UNAVAILABLE, advice(cause), cause);
         var text = Objects.requireNonNullElse(status.getDescription(), "");

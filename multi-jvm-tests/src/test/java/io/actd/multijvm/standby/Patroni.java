@@ -1,8 +1,11 @@
 package io.actd.multijvm.standby;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.testkit.ExternalMember;
@@ -30,18 +33,19 @@ final class Patroni implements AutoCloseable {
     private static final int RENEWALS = TestSize.of(3, TTL_SECONDS / LOOP_SECONDS + 1);
 
     private final int restPort = Ports.free();
-    private final String store;
+    private final Path config;
     private final ExternalMember process;
+    private String store;
 
-    /** @param store {@code host:port} of a proxy in front of etcd or actd */
+    /** @param store {@code host:port} of a member of etcd or actd */
     Patroni(Path directory, String store) throws IOException {
         this.store = store;
         Programs.require("pg_createcluster");
         var binaries = new File("/usr/lib/postgresql").listFiles()[0] + "/bin";
-        var config = Files.writeString(directory.resolve("patroni.yml"), """
+        config = Files.writeString(directory.resolve("patroni.yml"), """
                 scope: test
                 name: first
-                etcd3: {hosts: "%s", use_proxies: true}
+                etcd3: {hosts: "%s"}
                 restapi: {listen: "127.0.0.1:%d", connect_address: "127.0.0.1:%<d"}
                 bootstrap:
                   dcs: {ttl: %d, loop_wait: %d, retry_timeout: 14}
@@ -67,7 +71,26 @@ final class Patroni implements AutoCloseable {
         process = new ExternalMember(command, Map.of(), directory.resolve("patroni.log"));
     }
 
-    /** Returns the start time of PostgreSQL and the leader key, one of which changes if the primary is demoted. */
+    /** Restarts Patroni with another store, as the tutorial says. The pause keeps PostgreSQL running. */
+    void moveTo(String other) throws IOException {
+        patronictl("pause");
+        process.terminate();
+        Files.writeString(config, Files.readString(config).replace(store, other));
+        store = other;
+        process.relaunch();
+        process.log().await("PAUSE: ", Await.TIMEOUT);
+        patronictl("resume");
+    }
+
+    private void patronictl(String command) {
+        var result = ExternalCommand.run(
+                List.of(Programs.require("patronictl").toString(), "-c", config.toString(), command, "--wait"),
+                Map.of(),
+                "");
+        assertEquals(0, result.exitCode(), result.all());
+    }
+
+    /** Returns the start time of PostgreSQL, and the revision at which Patroni has become the leader. */
     List<Object> awaitPrimary() throws IOException {
         process.log().await("the leader with the lock", Await.TIMEOUT);
         try (var client = EtcdClient.connect(store);
@@ -76,7 +99,7 @@ final class Patroni implements AutoCloseable {
                         .openStream()) {
             return List.of(
                     new ObjectMapper().readTree(status).required("postmaster_start_time"),
-                    client.get(LEADER_KEY).getKvs(0));
+                    client.get(LEADER_KEY).getKvs(0).getCreateRevision());
         }
     }
 

@@ -3,15 +3,20 @@ package io.actd.multijvm.standby;
 import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Futures;
+import com.google.protobuf.ByteString;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
@@ -26,22 +31,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sources that are hard to follow, or cannot be followed. */
 @Tag("slow")
 class StandbyFaultsIT extends StandbyTestBase {
-    private static final Map<String, String> SMALL_HEAP =
-            Map.of("ACTD_JAVA_OPTS", "-Xmx128m -XX:MaxDirectMemorySize=64m -XX:TieredStopAtLevel=1");
-
     @Test
     void sourceWithAnotherHistory_stopsTheStandbyUntilItIsSeededAgain() throws IOException {
         var etcd = startSource(ServerUnderTest.ETCD, 1);
         try (var link = new TcpProxy(urls(source))) {
             etcd.put("a", "old");
             var snapshot = snapshot(etcd);
-            startStandby(3, "--standby-of=" + link.url(), "--standby-hash-interval=2s");
+            startStandby(1, "--standby-of=" + link.url(), "--standby-hash-interval=2s");
             etcd.put("a", "1");
             etcd.put("b", "1");
 
@@ -59,14 +62,15 @@ class StandbyFaultsIT extends StandbyTestBase {
             diverge(link, "has compacted", () -> restoreSource(snapshot, " --bump-revision=1000 --mark-compacted"));
             diverge(link, "was replaced", () -> restoreSource(snapshot, " --initial-cluster-token=other"));
 
-            // A member without a disk must not replay the histories that were discarded.
-            var wiped = standby.follower();
-            wiped.kill9();
-            fails("does not respond", () -> change(standby.leader(), Action.RESEED));
-            Servers.delete(wiped.config().dataDir());
-            wiped.restart();
-            etcd.put("d", "1");
-            awaitEqualContents();
+            // The standby no longer has the events of its last revision, and the source has passed that again.
+            var beforeCompaction = snapshot(etcd);
+            try (var client = etcd.connect()) {
+                client.compact(client.delete("a").getHeader().getRevision());
+            }
+            diverge(link, "no longer has its compaction", () -> {
+                restoreSource(beforeCompaction, " --initial-cluster-token=other");
+                for (int i = 0; i < 5; i++) etcd.put("c", "1");
+            });
         }
     }
 
@@ -87,6 +91,7 @@ class StandbyFaultsIT extends StandbyTestBase {
         assertContains(reason, awaitPhase(Phase.STOPPED).getState().getProblem());
         assertEquals(before, Contents.of(standby.member(0)));
         fails("its phase is stopped", () -> change(standby.member(0), Action.PROMOTE));
+        fails("the source works", actdctl(standby.member(0), "standby promote --force"));
         fails("standby-stopped", actdctl(standby.member(0), "doctor"));
         succeeds(actdctl(standby.member(0), "standby reseed"));
         awaitPhase(Phase.FOLLOWING);
@@ -207,6 +212,47 @@ class StandbyFaultsIT extends StandbyTestBase {
             Await.count("revisions", revision + backlogMegabytes - 1, actd.restart()::puts);
             awaitEqualContents();
         }
+    }
+
+    @Test
+    void standbyReturnsWithABacklog_costsTheSourceOneRoundOrOneSnapshot() {
+        var etcd = startSource(ServerUnderTest.ETCD, 1, "--unsafe-no-fsync");
+        var actd = startStandby(1);
+        actd.terminate();
+        putMany(etcd, 12_000, 1000);
+        double before = metric(etcd, "go_memstats_alloc_bytes_total");
+        Await.count("revisions", 12_000, actd.restart()::puts);
+        // One watch would make etcd decode the backlog six times, and allocate about 25 times its size.
+        double allocated = metric(etcd, "go_memstats_alloc_bytes_total") - before;
+        assertTrue(allocated < 15 * 12_000_000, "etcd has allocated " + allocated + " bytes");
+        awaitEqualContents();
+
+        actd.terminate();
+        putMany(etcd, 1500, 100_000);
+        actd.restart().log().await("reads them from a snapshot", Await.TIMEOUT);
+        Await.count("revisions", 13_500, actd::puts);
+        awaitEqualContents();
+    }
+
+    private static void putMany(ServerProcess member, int revisions, int valueBytes) {
+        var put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[valueBytes]));
+        try (var client = member.connect()) {
+            for (int sent = 0; sent < revisions; sent += 100) {
+                Futures.getUnchecked(Futures.allAsList(IntStream.range(0, 100)
+                        .mapToObj(key -> client.send(
+                                KVGrpc.getPutMethod(),
+                                put.setKey(bytes("k" + key)).build()))
+                        .toList()));
+            }
+        }
+    }
+
+    private static double metric(ServerProcess member, String name) {
+        return succeeds("curl -s " + member.config().clientUrl() + "/metrics")
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
+                .sum();
     }
 
     @Test

@@ -24,7 +24,6 @@ import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.auth.Permission;
-import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.testkit.TestSize;
 import io.grpc.StatusRuntimeException;
@@ -90,7 +89,7 @@ class StandbyHistoriesIT extends StandbyTestBase {
                                     LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()))
                             .filter(all -> all.getLeasesList().stream().allMatch(lease -> lease.getID() <= 8)));
                 }
-                change(standby.follower(), Action.PROMOTE);
+                promoteDespiteClients(standby.follower());
             } finally {
                 writers.shutdownNow();
             }

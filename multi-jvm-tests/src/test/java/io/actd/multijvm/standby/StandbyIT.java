@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.Certificates;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerUnderTest;
@@ -57,10 +58,10 @@ class StandbyIT extends StandbyTestBase {
                 awaitStatus("equal hashes", status -> status.getState().getVerifiedRevision() > 0);
                 assertContains("Lag:      0 revisions", succeeds(actdctl(actd, "standby status")));
                 assertMetricsOfTheAlertsExist();
-                assertContains("dry run", succeeds(actdctl(actd, "standby promote --dry-run")));
+                assertContains("dry run", succeeds(actdctl(actd, "standby promote --dry-run --ignore-clients")));
                 old.put("a", "last");
 
-                assertContains("accepts writes", succeeds(actdctl(actd, "standby promote")));
+                assertContains("accepts writes", succeeds(actdctl(actd, "standby promote --ignore-clients")));
                 fails("corrupt", () -> old.put("a", "lost"));
                 assertEquals("last", actd.get("a"));
                 long last = client.put("a", "new").getHeader().getRevision();
@@ -132,11 +133,20 @@ class StandbyIT extends StandbyTestBase {
         }
         awaitSuccess(etcdctl(actd, "--user=bob:other get a"));
         fails("authentication failed", etcdctl(actd, "--user=ann:pw get a"));
-        Files.writeString(file, "wrong");
+
+        var passwd = etcdctl(etcd, "--user=root:pw user passwd root --interactive=false");
+        assertEquals(
+                0,
+                ExternalCommand.run(List.of(passwd.split(" ")), Map.of(), "new\n")
+                        .exitCode());
+        Await.pollSlowly("the refusal", () -> Optional.of(run(actdctl(actd, "--user=bob:other get a --consistency=s")))
+                .filter(result -> result.all().contains("the source rejects its credentials")));
+        fails("standby-users-outdated", actdctl(actd, "--user=root:pw doctor"));
         fails("the source works", actdctl(actd, "--user=root:pw standby promote --force"));
-        Files.writeString(file, "pw");
-        succeeds(actdctl(actd, "--user=root:pw standby promote"));
-        succeeds(etcdctl(actd, "--user=root:pw put a 3"));
+        Files.writeString(file, "new");
+        awaitSuccess(etcdctl(actd, "--user=root:new get a"));
+        succeeds(actdctl(actd, "--user=root:new standby promote"));
+        succeeds(etcdctl(actd, "--user=root:new put a 3"));
     }
 
     @Test

@@ -2,29 +2,26 @@ package io.actd.multijvm.standby;
 
 import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.persistence.testkit.FailpointSchedule;
+import io.actd.protocol.api.AlarmRequest;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
+import io.actd.protocol.extension.StandbyState.Phase;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Takeovers that are interrupted, concurrent or forced. */
+/** Takeovers from etcd that are interrupted, refused or forced. {@code StandbySimulationTest} has many more faults. */
 @Tag("slow")
 class StandbyTakeoverIT extends StandbyTestBase {
     private static boolean acceptsWrites(ServerProcess member) {
@@ -44,25 +41,32 @@ class StandbyTakeoverIT extends StandbyTestBase {
     }
 
     @Test
-    void crashAtEachStep_leavesAtMostOneWriterAndCanBeRepeatedOrAborted() throws IOException {
-        startSource(ServerUnderTest.ETCD, 1);
-        var switches = servers.newDirectory();
-        var failpoints = Stream.of("before-fence", "after-fence", "before-unfence", "after-promotion")
-                .map(step -> "standby-" + step + "=halt@" + switches.resolve(step));
-        var actd = startStandby(
-                configureStandby(1, FailpointSchedule.environment(failpoints.collect(Collectors.joining(",")))));
+    void crashAfterTheFenceOrLateFence_sourceAcceptsWritesAgainWithoutAnOperator() throws IOException {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        var crashes = Files.createFile(servers.newDirectory().resolve("crashes"));
+        var actd =
+                startStandby(configureStandby(1, FailpointSchedule.environment("standby-after-fence=halt@" + crashes)));
+        fails("UNAVAILABLE", () -> change(actd, Action.PROMOTE));
+        actd.awaitExit();
+        assertFalse(acceptsWrites(etcd));
+        try (var client = etcd.connect()) {
+            var fence = client.call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
+                    .getAlarms(0);
+            Files.delete(crashes);
+            actd.restart();
+            awaitPhase(Phase.FOLLOWING);
+            assertWriters(true, false);
+            assertContains("has changed or restarted", succeeds(actdctl(actd, "standby status")));
 
-        crash(Action.PROMOTE, switches.resolve("before-fence"));
-        assertWriters(true, false);
-        crash(Action.PROMOTE, switches.resolve("after-fence"));
-        assertWriters(false, false);
-        fails("standby-takeover", actdctl(actd, "doctor"));
-        crash(Action.ABORT, switches.resolve("before-unfence"));
-        assertWriters(false, false);
-        succeeds(actdctl(actd, "standby abort"));
-        assertWriters(true, false);
-        crash(Action.PROMOTE, switches.resolve("after-fence"));
-        crash(Action.PROMOTE, switches.resolve("after-promotion"));
+            var late = AlarmRequest.newBuilder()
+                    .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                    .setAlarm(fence.getAlarm())
+                    .setMemberID(fence.getMemberID());
+            client.call(MaintenanceGrpc.getAlarmMethod(), late.build());
+            Await.until("the late fence is lifted", () -> acceptsWrites(etcd));
+        }
+        assertContains("not fenced", succeeds(actdctl(actd, "standby abort")));
+        change(actd, Action.PROMOTE);
         awaitEqualContents();
         assertWriters(false, true);
         assertContains("already taken over", change(actd, Action.PROMOTE));
@@ -71,33 +75,13 @@ class StandbyTakeoverIT extends StandbyTestBase {
         awaitStatus("a warning", status -> status.getState().getProblem().contains("the fence was lifted"));
     }
 
-    private void crash(Action action, Path failpointSwitch) throws IOException {
-        var member = standby.member(0);
-        Files.createFile(failpointSwitch);
-        fails("UNAVAILABLE", () -> change(member, action));
-        member.awaitExit();
-        Files.delete(failpointSwitch);
-        member.restart();
-    }
-
     @Test
-    void abortOnAnotherMember_stopsATakeoverThatHasFenced() {
+    void standbyLags_takeoverIsRefusedBeforeTheFence() {
         var etcd = startSource(ServerUnderTest.ETCD, 1);
-        startStandby(configureStandby(3, FailpointSchedule.environment("standby-after-fence=sleep(4000)")));
-        var delayed = standby.follower();
-        var takeover = CompletableFuture.supplyAsync(() -> change(delayed, Action.PROMOTE));
-        Await.until("the fence", () -> !acceptsWrites(etcd));
-        delayed.pause();
-        change(standby.leader(), Action.ABORT);
-        delayed.resume();
-        assertThrows(CompletionException.class, takeover::join);
-        assertWriters(true, false);
-
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            standby.members().forEach(member -> threads.submit(() -> change(member, Action.PROMOTE)));
-        }
-        awaitEqualContents();
-        assertWriters(false, true);
+        var actd = startStandby(1, "--max-request-bytes=1000");
+        etcd.put("a", "x".repeat(2000));
+        fails("it lags by 1 revisions", () -> change(actd, Action.PROMOTE));
+        assertEquals(0, awaitPhase(Phase.FOLLOWING).getState().getFenceId());
     }
 
     @Test
@@ -106,7 +90,7 @@ class StandbyTakeoverIT extends StandbyTestBase {
         var first = startStandby(1);
         var second = startStandby(1);
         long revision = etcd.put("a", "1").getHeader().getRevision();
-        change(first, Action.PROMOTE);
+        assertContains("1 watch streams", promoteDespiteClients(first));
         fails("another standby has fenced it", () -> change(second, Action.PROMOTE));
         fails("the source works", actdctl(second, "standby promote --force"));
         awaitEqualContents();

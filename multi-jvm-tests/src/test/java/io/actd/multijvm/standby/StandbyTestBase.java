@@ -52,6 +52,9 @@ import org.junit.jupiter.api.function.Executable;
 
 /** A source and its standby, as real processes. */
 abstract class StandbyTestBase {
+    static final Map<String, String> SMALL_HEAP =
+            Map.of("ACTD_JAVA_OPTS", "-Xmx128m -XX:MaxDirectMemorySize=64m -XX:TieredStopAtLevel=1");
+
     @RegisterExtension
     final Servers servers = new Servers();
 
@@ -206,12 +209,21 @@ abstract class StandbyTestBase {
     }
 
     static String change(ServerProcess member, Action action) {
+        return change(member, StandbyChangeRequest.newBuilder().setAction(action));
+    }
+
+    static String promoteDespiteClients(ServerProcess member) {
+        return change(
+                member,
+                StandbyChangeRequest.newBuilder().setAction(Action.PROMOTE).setIgnoreClients(true));
+    }
+
+    private static String change(ServerProcess member, StandbyChangeRequest.Builder request) {
         try (var client = member.connect()) {
-            return client.call(
-                            ExtensionGrpc.getStandbyChangeMethod(),
-                            StandbyChangeRequest.newBuilder().setAction(action).build())
-                    .getNotesList()
-                    .toString();
+            return String.join(
+                    " ",
+                    client.call(ExtensionGrpc.getStandbyChangeMethod(), request.build())
+                            .getNotesList());
         }
     }
 

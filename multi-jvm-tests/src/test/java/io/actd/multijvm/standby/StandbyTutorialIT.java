@@ -2,6 +2,7 @@ package io.actd.multijvm.standby;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.Sets;
@@ -10,7 +11,6 @@ import io.actd.multijvm.kubernetes.KubeApiServer;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.testkit.Etcd;
-import io.actd.testkit.Programs;
 import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,8 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands of {@code docs/tutorials/standby.md}, while kube-apiserver and Patroni use the store. */
 @Tag("slow")
 class StandbyTutorialIT {
-    private static final String PROXY = "127.0.0.10:2379";
+    private static final List<String> ETCD = List.of("127.0.0.11:2379", "127.0.0.12:2379", "127.0.0.13:2379");
+    private static final List<String> ACTD = List.of("127.0.0.21:2379", "127.0.0.22:2379", "127.0.0.23:2379");
+    private static final String CACHE_INITIALIZATIONS = "apiserver_watch_cache_initializations_total";
     private static final int OBJECTS_PER_COMMAND = TestSize.of(10, 50);
 
     /** The pause after each run of kubectl, which leaves CPU time for the members that start. */
@@ -41,66 +44,94 @@ class StandbyTutorialIT {
     Path directory;
 
     private final Set<String> created = ConcurrentHashMap.newKeySet();
-    private volatile boolean loads = true;
 
     @Test
-    void takeoverUnderLoad_rebuildsNoCacheAndKeepsThePrimary(@TempDir Path kubernetes, @TempDir Path postgres)
-            throws IOException {
+    void clientsMoveUnderLoadAndTheStandbyTakesOver_noCallFails(
+            @TempDir Path before, @TempDir Path after, @TempDir Path postgres) throws IOException {
         runSection("Start etcd");
-        runSection("Put a proxy in front");
-        try (var api = new KubeApiServer(kubernetes, "http://" + PROXY);
-                var patroni = new Patroni(postgres, PROXY);
-                var threads = Executors.newSingleThreadExecutor()) {
-            List<String> initializations;
+        runSection("Start the standby");
+        try (var patroni = new Patroni(postgres, ETCD.getFirst());
+                var lockers = new Lockers();
+                var oldApi = new KubeApiServer(before, urls(ETCD))) {
             var primary = patroni.awaitPrimary();
-            threads.execute(() -> createObjects(api));
-            try {
-                awaitObjects();
-                initializations = cacheInitializations(api);
-                runSection("Start the standby");
-                awaitObjects();
+            var oldLocker = lockers.start(ETCD.getLast());
+            var oldLoad = new Load(oldApi);
+            runSection("Move the clients");
+            lockers.start(ACTD.getFirst());
+            patroni.moveTo(ACTD.getFirst());
+            try (var api = new KubeApiServer(after, urls(ACTD))) {
+                var load = new Load(api);
+                load.awaitObjects();
+                lockers.awaitRounds();
+                oldLoad.stop();
+                oldApi.close();
+                oldLocker.stop();
+                lockers.start(ACTD.getLast());
+                var counters = counters(api);
+
                 runSection("Take over");
-                awaitObjects();
+                load.awaitObjects();
+                lockers.awaitRounds();
                 runSection("Stop etcd");
-                awaitObjects();
-            } finally {
-                loads = false;
+                load.awaitObjects();
+                load.stop();
+                var stored = api.kubectl("get", "configmaps", "--output=name")
+                        .lines()
+                        .toList();
+                assertEquals(Set.of(), Sets.difference(created, Set.copyOf(stored)));
+                assertTrue(
+                        counters.stream().allMatch(line -> line.startsWith(CACHE_INITIALIZATIONS)), counters::toString);
+                assertFalse(counters.isEmpty());
+                assertEquals(counters, counters(api));
             }
-            var acknowledged = Set.copyOf(created);
-            assertEquals(
-                    Set.of(),
-                    Sets.difference(
-                            acknowledged,
-                            Set.copyOf(api.kubectl("get", "configmaps", "--output=name")
-                                    .lines()
-                                    .toList())));
             patroni.awaitRenewals();
             assertEquals(primary, patroni.awaitPrimary(), patroni::log);
-            assertFalse(initializations.isEmpty());
-            assertEquals(initializations, cacheInitializations(api));
+            assertFalse(patroni.log().contains("ERROR"), patroni::log);
         }
     }
 
-    private void createObjects(KubeApiServer api) {
-        var objects =
-                "---\n{apiVersion: v1, kind: ConfigMap, metadata: {generateName: load-}}\n".repeat(OBJECTS_PER_COMMAND);
-        while (loads) {
-            api.run("kubectl", objects, "create", "--validate=false", "--output=name", "--filename=-")
-                    .out()
-                    .lines()
-                    .forEach(created::add);
-            Await.elapse(COMMAND_INTERVAL);
+    private static String urls(List<String> endpoints) {
+        return "http://" + String.join(",http://", endpoints);
+    }
+
+    /** Creates objects through one API server, until it is stopped or a command fails. */
+    private final class Load {
+        private final AtomicLong commands = new AtomicLong();
+        private final CompletableFuture<Void> ended;
+        private volatile boolean runs = true;
+
+        Load(KubeApiServer api) {
+            ended = CompletableFuture.runAsync(() -> createObjects(api), Thread.ofVirtual()::start);
+        }
+
+        private void createObjects(KubeApiServer api) {
+            var objects = "---\n{apiVersion: v1, kind: ConfigMap, metadata: {generateName: load-}}\n"
+                    .repeat(OBJECTS_PER_COMMAND);
+            for (; runs; commands.incrementAndGet()) {
+                var result = api.run("kubectl", objects, "create", "--validate=false", "--output=name", "--filename=-");
+                assertEquals(0, result.exitCode(), result.all());
+                result.out().lines().forEach(created::add);
+                Await.elapse(COMMAND_INTERVAL);
+            }
+        }
+
+        void awaitObjects() {
+            long wanted = commands.get() + 2;
+            Await.until("more objects", () -> ended.isDone() || commands.get() >= wanted);
+            if (ended.isDone()) ended.join();
+        }
+
+        void stop() {
+            runs = false;
+            ended.join();
         }
     }
 
-    private void awaitObjects() {
-        Await.count("objects", created.size() + 2L * OBJECTS_PER_COMMAND, created::size);
-    }
-
-    private static List<String> cacheInitializations(KubeApiServer api) {
+    /** Returns how often the API server has built each watch cache, and how many of its calls have failed. */
+    private static List<String> counters(KubeApiServer api) {
         return api.kubectl("get", "--raw=/metrics")
                 .lines()
-                .filter(line -> line.startsWith("apiserver_watch_cache_initializations_total"))
+                .filter(line -> line.startsWith(CACHE_INITIALIZATIONS) || line.startsWith("etcd_request_errors_total"))
                 .toList();
     }
 
@@ -112,10 +143,9 @@ class StandbyTutorialIT {
                 .join(
                         Path.of("../bin").toRealPath(),
                         Path.of(Etcd.binary("etcd")).getParent(),
-                        System.getenv("PATH"),
-                        Programs.require("haproxy").getParent());
-        // The takeover is so slow that the standby refuses a keep-alive of Patroni.
-        var environment = new HashMap<>(FailpointSchedule.environment("standby-after-fence=sleep(6000)"));
+                        System.getenv("PATH"));
+        // The takeover is so slow that calls of all clients wait for it.
+        var environment = new HashMap<>(FailpointSchedule.environment("standby-after-fence=sleep(1000)"));
         environment.putAll(Map.of("PATH", path, "ETCDCTL_COMMAND_TIMEOUT", "2m"));
         var blocks = Pattern.compile("(?s)```sh\n(.*?)```")
                 .matcher(section)

@@ -279,7 +279,8 @@ class ArchitectureTest {
                         STATE_MACHINE,
                         ACTORS,
                         REQUESTS,
-                        EXTENSIONS + ".(managed|quota|requestid|timetravel|timeline)..")
+                        EXTENSIONS + ".(managed|quota|requestid|timetravel|timeline)..",
+                        EXTENSIONS + ".standby")
                 .and(DescribedPredicate.not(
                         JavaClass.Predicates.resideInAnyPackage("io.actd.persistence.environment..", BBOLT)))
                 .as("simulated code");
@@ -319,6 +320,9 @@ class ArchitectureTest {
                 .and()
                 // The engine opens its own files: native code behind the Backend interface.
                 .haveSimpleNameNotStartingWith("LevelDbBackend")
+                .and()
+                // It reads a password, which no simulated standby has.
+                .doNotHaveSimpleName("StandbySettings")
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(

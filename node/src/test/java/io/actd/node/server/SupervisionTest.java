@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorIdentity;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Fails each actor of the table in ARCHITECTURE.md, once and then permanently. A message of a wrong type makes any
@@ -70,7 +72,7 @@ class SupervisionTest {
 
     record Row(String actor, String once, String repeated) {}
 
-    /** A sender needs a second member, so {@code ClusterSnapshotTest} fails it. */
+    /** A sender needs a second member, so {@code ClusterSnapshotTest} fails it. A standby has its own test. */
     static List<Row> table() throws IOException {
         return Files.readAllLines(Path.of("../ARCHITECTURE.md")).stream()
                 .dropWhile(line -> !line.startsWith("| Actor |"))
@@ -78,7 +80,8 @@ class SupervisionTest {
                 .takeWhile(line -> line.startsWith("|"))
                 .map(line -> Splitter.on('|').trimResults().splitToList(line.replace("`", "")))
                 .map(cells -> new Row(actorName(cells.get(1)), cells.get(3), cells.get(4)))
-                .filter(row -> !row.actor().equals("snapshot-sender"))
+                .filter(row ->
+                        !row.actor().equals("snapshot-sender") && !row.actor().startsWith("standby"))
                 .toList();
     }
 
@@ -139,6 +142,22 @@ class SupervisionTest {
         assertEquals(List.of(), List.copyOf(exits));
         awaitOutcome(row.repeated(), row.actor(), () -> lookUp(row.actor())
                 .ifPresent(next -> next.tell("a wrong type", null)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"actor-standby", "actor-standby-seeder"})
+    void actorOfAStandbyFails_restartsUntilTheMemberEnds(String failpoint) throws Exception {
+        var failures = new AtomicInteger();
+        failpoints.arm(failpoint, name -> {});
+        flags.put("standby-of", "http://127.0.0.1:" + Ports.free());
+        start();
+        failpoints.arm(failpoint, name -> {
+            failures.incrementAndGet();
+            throw new IllegalStateException("a bug");
+        });
+        await("the end of the member", () -> !exits.isEmpty());
+        assertTrue(exits.peek().contains("actor standby"), exits::peek);
+        assertTrue(failures.get() > 2);
     }
 
     @Test

@@ -2,17 +2,16 @@ package io.actd.extensions.standby;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.actd.fuzzing.FuzzTarget;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
-/** The streaming decoder must find the events that protobuf's parser finds in the whole message. */
+/** The streaming decoder gets one byte at a time, and must find what protobuf's parser finds in the whole message. */
 class SourceWatchFuzzTest extends FuzzTarget {
     private static final int PREFIX_BYTES = 5;
 
@@ -32,16 +31,26 @@ class SourceWatchFuzzTest extends FuzzTarget {
 
     @Override
     protected boolean accepts(byte[] input) {
-        var decoder = new WatchDecoder(
-                new ByteArrayInputStream(input), length -> StandbyException.throwIf(length > 1 << 20, "too long"));
-        var events = new ArrayList<Event>();
+        var decoder = new ResponseDecoder(
+                WatchResponse.EVENTS_FIELD_NUMBER, length -> StandbyException.throwIf(length > 1 << 20, "too long"));
+        var decoded = WatchResponse.newBuilder();
         try {
-            var decoded = decoder.next(events::add);
-            var whole = WatchResponse.parser()
-                    .parseFrom(input, PREFIX_BYTES, ByteBuffer.wrap(input).getInt(1));
-            assertEquals(whole.getEventsList(), events);
-            assertEquals(whole.getCompactRevision(), decoded.getCompactRevision());
-            return true;
+            for (byte next : input) {
+                decoder.add(ByteString.copyFrom(new byte[] {next}));
+                for (var part = decoder.next(); part != null; part = decoder.next()) {
+                    if (part instanceof ResponseDecoder.Element(var event)) decoded.addEvents(Event.parseFrom(event));
+                    if (part instanceof ResponseDecoder.End(var otherFields)) {
+                        var whole = WatchResponse.parser()
+                                .parseFrom(
+                                        input,
+                                        PREFIX_BYTES,
+                                        ByteBuffer.wrap(input).getInt(1));
+                        assertEquals(whole, decoded.mergeFrom(otherFields).build());
+                        return true;
+                    }
+                }
+            }
+            return false;
         } catch (IOException | StandbyException malformed) {
             return false;
         }

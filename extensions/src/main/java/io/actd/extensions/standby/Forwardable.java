@@ -1,0 +1,129 @@
+package io.actd.extensions.standby;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.StandbyUpdate;
+import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.extension.StandbyState;
+import io.actd.requests.Call;
+import io.actd.requests.lease.LeaseKeepAlive;
+import io.actd.requests.lease.LeaseQuery;
+import io.actd.statemachine.kv.Compact;
+import io.actd.statemachine.kv.DeleteRange;
+import io.actd.statemachine.kv.Put;
+import io.actd.statemachine.kv.Txn;
+import io.actd.statemachine.lease.LeaseGrant;
+import io.actd.statemachine.lease.LeaseRevoke;
+import io.actd.statemachine.operation.Operation;
+import io.grpc.MethodDescriptor;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation that a standby can forward, as a call of its source. Locks and elections consist of such operations, so
+ * their callers wait on the standby, and go on waiting through a takeover.
+ */
+record Forwardable<Q extends Message, R extends Message>(MethodDescriptor<Q, R> method, Q request) {
+    /** Returns null for an operation that is not forwarded. */
+    static @Nullable Forwardable<?, ?> of(Operation operation) {
+        return switch (operation) {
+            case Put put -> new Forwardable<>(KVGrpc.getPutMethod(), put.request());
+            case DeleteRange delete -> new Forwardable<>(KVGrpc.getDeleteRangeMethod(), delete.request());
+            case Txn txn -> new Forwardable<>(KVGrpc.getTxnMethod(), txn.request());
+            case Compact compact -> // a client that asks for it waits for the records of the standby instead
+                new Forwardable<>(
+                        KVGrpc.getCompactMethod(),
+                        compact.request().toBuilder().clearPhysical().build());
+            case LeaseGrant grant -> new Forwardable<>(LeaseGrpc.getLeaseGrantMethod(), grant.request());
+            case LeaseRevoke revoke -> new Forwardable<>(LeaseGrpc.getLeaseRevokeMethod(), revoke.request());
+            case LeaseKeepAlive renewal -> new Forwardable<>(LeaseGrpc.getLeaseKeepAliveMethod(), renewal.request());
+            case LeaseQuery.TimeToLive ttl -> new Forwardable<>(LeaseGrpc.getLeaseTimeToLiveMethod(), ttl.request());
+            default -> null;
+        };
+    }
+
+    /** Returns whether the source puts the request into its log, so that a fence stops it. */
+    boolean isCommand() {
+        return !(request instanceof LeaseKeepAliveRequest || request instanceof LeaseTimeToLiveRequest);
+    }
+
+    /** Also checks what the operation would check only when it is executed. */
+    void authorize(Call call) {
+        call.authorizeCompletely();
+        if (request instanceof LeaseKeepAliveRequest lease) call.permissions().requireLeaseWrite(lease.getID());
+    }
+
+    /** A compaction must not remove revisions that the standby still has to copy. */
+    boolean needsCurrentRevision() {
+        return request instanceof CompactionRequest;
+    }
+
+    /**
+     * Returns whether the call has put or deleted a key. The deletes of a lease look like its expiry, and do not count.
+     */
+    boolean createsRevision(Message response) {
+        return switch (response) {
+            case PutResponse put -> true;
+            case DeleteRangeResponse delete -> delete.getDeleted() > 0;
+            case TxnResponse txn ->
+                txn.getResponsesList().stream()
+                        .anyMatch(each -> each.hasResponsePut()
+                                || createsRevision(each.getResponseDeleteRange())
+                                || (each.hasResponseTxn() && createsRevision(each.getResponseTxn())));
+            default -> false;
+        };
+    }
+
+    /**
+     * Copies the part of the result that no watch reports, or checks that the caller may see the response.
+     *
+     * @param state at the time when the request was sent
+     */
+    CompletionStage<?> afterResponse(LocalMember member, Call call, R response, StandbyState state) {
+        var update = StandbyUpdate.newBuilder().setEpoch(state.getEpoch());
+        var applied = member.api.state();
+        if (response instanceof LeaseGrantResponse lease) {
+            update.getLeasesBuilder().putAlive(lease.getID(), lease.getTTL());
+            return copy(member, update, () -> applied.leases().exists(lease.getID()));
+        }
+        if (request instanceof LeaseRevokeRequest lease) {
+            update.getLeasesBuilder().addEnded(lease.getID());
+            return copy(member, update, () -> !applied.leases().exists(lease.getID()));
+        }
+        if (request instanceof CompactionRequest compaction) {
+            update.setCompactRevision(compaction.getRevision());
+            return copy(member, update, () -> member.store().compactedRevision() >= compaction.getRevision());
+        }
+        if (response instanceof LeaseTimeToLiveResponse lease && lease.getKeysCount() > 0) {
+            return Stages.done().thenRunAsync(() -> requireRead(call, lease), call.executor(Operation.Work.CHUNK));
+        }
+        return Stages.done();
+    }
+
+    /** If the proposal fails, for example because a takeover has begun, a poll copies the same. */
+    private static CompletionStage<?> copy(LocalMember member, StandbyUpdate.Builder update, BooleanSupplier isCopied) {
+        return member.propose(update.build(), 0)
+                .thenApply(applied -> true)
+                .exceptionallyCompose(failure -> member.conditions.await(SourceMember.TIMEOUT, isCopied))
+                .thenAccept(hasResult -> EtcdError.TIMEOUT.throwIf(!hasResult));
+    }
+
+    private static void requireRead(Call call, LeaseTimeToLiveResponse lease) {
+        var caller = call.permissions();
+        if (caller.isRoot()) return;
+        for (var key : lease.getKeysList()) caller.requireRead(KeyRange.of(key, ByteString.EMPTY));
+    }
+}

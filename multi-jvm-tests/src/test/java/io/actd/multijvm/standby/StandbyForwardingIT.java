@@ -1,0 +1,183 @@
+package io.actd.multijvm.standby;
+
+import static io.actd.multijvm.client.EtcdClient.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.extension.StandbyChangeRequest.Action;
+import io.actd.testkit.TcpProxy;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A standby with {@code --standby-forward-writes}, and the takeover after its clients have moved. */
+@Tag("slow")
+class StandbyForwardingIT extends StandbyTestBase {
+    private static final String FORWARD = "--standby-forward-writes";
+
+    @Test
+    void clientsMoveOneByOne_takeoverWaitsForTheLastAndFailsNoCall() {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        var actd = startStandby(1, FORWARD);
+        try (var old = etcd.connect();
+                var client = actd.connect();
+                var lockers = new Lockers()) {
+            assertSameResults(old, client);
+            fails("with a request ID, a TTL", actdctl(actd, "put --ttl=8s a 1"));
+            fails("is a standby", etcdctl(actd, "role add reader"));
+
+            var stayer = lockers.start(etcd.endpoint());
+            lockers.start(actd.endpoint());
+            lockers.awaitRounds();
+            try (var watch = old.watch()) {
+                watch.createForAll(0);
+                var renewals = old.channel().newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
+                renewals.start(new ClientCall.Listener<>() {}, new Metadata());
+                renewals.sendMessage(LeaseKeepAliveRequest.getDefaultInstance());
+                var refusal = assertThrows(StatusRuntimeException.class, () -> change(actd, Action.PROMOTE));
+                renewals.cancel("the client has moved", null);
+                for (var seen : List.of("such as of \"lock/", "1 watch streams", "1 keep-alive streams")) {
+                    assertContains(seen, refusal.getMessage());
+                }
+            }
+            stayer.stop();
+            lockers.start(actd.endpoint());
+            lockers.awaitRounds();
+            assertContains("No other client", change(actd, Action.PROMOTE));
+            lockers.awaitRounds();
+            succeeds(actdctl(actd, "put --ttl=8s a 1"));
+        }
+    }
+
+    private void assertSameResults(EtcdClient old, EtcdClient client) {
+        var header = client.put("a", "1").getHeader();
+        assertEquals(client.get("a").getHeader(), header);
+        assertEquals(old.get("a").getKvsList(), client.get("a").getKvsList());
+        putLeased(client, "leased", 7, 600);
+        assertEquals(600, client.keepAliveOnce(7).getTTL());
+        assertEquals(0, client.keepAliveOnce(8).getTTL());
+        client.compact(header.getRevision());
+        assertEquals(Contents.of(source.member(0)), Contents.of(standby.member(0)));
+
+        List<Consumer<EtcdClient>> invalid = List.of(
+                each -> each.call(
+                        KVGrpc.getPutMethod(),
+                        PutRequest.newBuilder().setKey(bytes("a")).setLease(8).build()),
+                each -> each.call(
+                        LeaseGrpc.getLeaseGrantMethod(),
+                        LeaseGrantRequest.newBuilder().setID(7).build()),
+                each -> each.call(
+                        KVGrpc.getCompactMethod(),
+                        CompactionRequest.newBuilder().setRevision(1000).build()));
+        for (var call : invalid) {
+            var expected = assertThrows(StatusRuntimeException.class, () -> call.accept(old));
+            fails(expected.getMessage(), () -> call.accept(client));
+        }
+        client.call(
+                LeaseGrpc.getLeaseRevokeMethod(),
+                LeaseRevokeRequest.newBuilder().setID(7).build());
+        assertEquals(Contents.of(source.member(0)), Contents.of(standby.member(0)));
+    }
+
+    @Test
+    void userWritesThroughTheStandby_hasOnlyItsCurrentPermissions() throws IOException {
+        var etcd = startSource(ServerUnderTest.ETCD, 1, "--bcrypt-cost=4", "--auth-token-ttl=2");
+        for (var command : List.of(
+                "user add root:pw",
+                "user grant-role root root",
+                "user add ann:pw",
+                "role add app",
+                "role grant-permission app readwrite app/ --prefix",
+                "user grant-role ann app")) {
+            succeeds(etcdctl(etcd, command));
+        }
+        var file = Files.writeString(servers.newDirectory().resolve("password"), "pw");
+        var actd = startStandby(1, FORWARD, "--standby-user=root", "--standby-password-file=" + file);
+        try (var old = etcd.connect();
+                var stranger = actd.connect()) {
+            // The user may write the first keys of this lease, which is all that a call is checked for at first.
+            putLeased(old, "secret", 7, 600);
+            for (int i = 0; i < 100; i++) {
+                old.call(KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(bytes("app/" + i)).setLease(7).build());
+            }
+            stranger.put("a", "1");
+            succeeds(etcdctl(etcd, "auth enable"));
+            fails("user name is empty", () -> stranger.put("a", "2"));
+        }
+        succeeds(etcdctl(actd, "--user=ann:pw put app/a 1"));
+        for (var command : List.of(
+                "put a 3",
+                "put --lease=7 app/a 2",
+                "lease revoke 7",
+                "lease keep-alive --once 7",
+                "lease timetolive --keys 7",
+                "lock other true",
+                "compact 2")) {
+            fails("permission denied", etcdctl(actd, "--user=ann:pw " + command));
+        }
+        succeeds(etcdctl(actd, "--user=ann:pw lock app/lock true"));
+        succeeds(etcdctl(etcd, "--user=root:pw user revoke-role ann app"));
+        fails("permission denied", etcdctl(actd, "--user=ann:pw put app/a 2"));
+        assertEquals("1\n", succeeds(etcdctl(etcd, "--user=root:pw get --print-value-only app/a")));
+    }
+
+    @Test
+    void responseIsLostOrTooLarge_writeIsAppliedOnce() throws IOException {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        var responses = new TcpProxy.Link();
+        try (var proxy = new TcpProxy(
+                        urls(source), socket -> Optional.of(new TcpProxy.Route(new TcpProxy.Link(), responses)));
+                var old = etcd.connect()) {
+            standby = Members.start(servers, configureStandby(1, SMALL_HEAP, FORWARD, "--standby-of=" + proxy.url()));
+            awaitEqualContents();
+            try (var client = standby.member(0).connect()) {
+                client.put("a", "1");
+                responses.block();
+                var put = client.send(
+                        KVGrpc.getPutMethod(),
+                        PutRequest.newBuilder().setKey(bytes("once")).build());
+                Await.until("the write", () -> old.get("once").getCount() == 1);
+                proxy.disconnect();
+                responses.open();
+                assertContains(
+                        EtcdError.TIMEOUT.text(),
+                        assertThrows(ExecutionException.class, put::get).getMessage());
+                assertEquals(
+                        1,
+                        Await.retry("a read", () -> client.get("once"))
+                                .getKvs(0)
+                                .getVersion());
+
+                fill(client, 30, 1, 1_000_000);
+                var all = DeleteRangeRequest.newBuilder()
+                        .setKey(bytes("key/"))
+                        .setRangeEnd(bytes("key0"))
+                        .setPrevKv(true);
+                fails(EtcdError.RESPONSE_DROPPED.text(), () -> client.call(KVGrpc.getDeleteRangeMethod(), all.build()));
+                assertEquals(2, client.all(0).getCount());
+            }
+        }
+    }
+}
