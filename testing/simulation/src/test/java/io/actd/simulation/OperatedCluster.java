@@ -78,46 +78,18 @@ final class OperatedCluster implements AutoCloseable {
                 .setLeaderZone(leaderZone)
                 .setVoterGraceMillis(600_000)
                 .setReplicaGraceMillis(600_000);
-        var members = IntStream.rangeClosed(1, size)
-                .mapToObj(i -> Member.newBuilder()
-                        .setID(i)
-                        .setName("m" + i)
-                        .addPeerURLs("http://10.0.0." + i + ":2380")
-                        .build())
-                .toList();
+        var members = members(1, size);
         for (var member : members) {
             var self = member.toBuilder()
                     .addClientURLs("http://" + member.getName() + ":2379")
                     .build();
             var zone = leaderZone.isEmpty() || hosts.isEmpty() ? leaderZone : self.getName();
-            var dataDir = Path.of("/" + self.getName());
-            var config = new MemberConfig(
+            var config = config(
                     self,
-                    /* clusterId= */ 0,
-                    MemberConfig.Start.BOOTSTRAP,
-                    /* initialMembers= */ members.subList(0, voters),
-                    dataDir,
-                    dataDir.resolve("member").resolve("wal"),
-                    /* maxWals= */ 5,
-                    /* heartbeat= */ Duration.ofMillis(100),
+                    members.subList(0, voters),
                     electionTimeout,
-                    /* preVote= */ true,
                     avoidsSlowMembers,
-                    /* initialTickAdvance= */ true,
-                    /* snapshotCount= */ 10_000,
-                    /* catchupEntries= */ 5000,
-                    /* quotaBytes= */ 2L << 30,
-                    /* diskReserveBytes= */ 0,
-                    /* maxRequestBytes= */ 1536 << 10,
-                    /* watchProgressInterval= */ Duration.ofMinutes(10),
-                    /* leaseCheckpointInterval= */ Duration.ofMinutes(5),
-                    /* flushInterval= */ Duration.ofMillis(100),
-                    /* compactionBatchLimit= */ 10_000,
-                    /* compactionPause= */ Duration.ofMillis(10),
-                    MemberConfig.AutoCompaction.Off.INSTANCE,
-                    new MemberConfig.Reconfiguration(true, 1, managed, zone),
-                    ServerVersion.CURRENT.toString(),
-                    CorruptionCheckSettings.NONE);
+                    new MemberConfig.Reconfiguration(true, 1, managed, zone));
             hosts.add(new Host(
                     config,
                     managed ? settings.build() : null,
@@ -135,6 +107,52 @@ final class OperatedCluster implements AutoCloseable {
 
     OperatedCluster(long seed, boolean managed, int size) {
         this(seed, managed, size, Duration.ZERO, Duration.ofSeconds(1));
+    }
+
+    static List<Member> members(int firstId, int size) {
+        return IntStream.range(firstId, firstId + size)
+                .mapToObj(i -> Member.newBuilder()
+                        .setID(i)
+                        .setName("m" + i)
+                        .addPeerURLs("http://10.0.0." + i + ":2380")
+                        .build())
+                .toList();
+    }
+
+    static MemberConfig config(
+            Member self,
+            List<Member> initialMembers,
+            Duration electionTimeout,
+            boolean avoidsSlowMembers,
+            MemberConfig.Reconfiguration reconfiguration) {
+        var dataDir = Path.of("/" + self.getName());
+        return new MemberConfig(
+                self,
+                /* clusterId= */ 0,
+                MemberConfig.Start.BOOTSTRAP,
+                initialMembers,
+                dataDir,
+                dataDir.resolve("member").resolve("wal"),
+                /* maxWals= */ 5,
+                /* heartbeat= */ Duration.ofMillis(100),
+                electionTimeout,
+                /* preVote= */ true,
+                avoidsSlowMembers,
+                /* initialTickAdvance= */ true,
+                /* snapshotCount= */ 10_000,
+                /* catchupEntries= */ 5000,
+                /* quotaBytes= */ 2L << 30,
+                /* diskReserveBytes= */ 0,
+                /* maxRequestBytes= */ 1536 << 10,
+                /* watchProgressInterval= */ Duration.ofMinutes(10),
+                /* leaseCheckpointInterval= */ Duration.ofMinutes(5),
+                /* flushInterval= */ Duration.ofMillis(100),
+                /* compactionBatchLimit= */ 10_000,
+                /* compactionPause= */ Duration.ofMillis(10),
+                MemberConfig.AutoCompaction.Off.INSTANCE,
+                reconfiguration,
+                ServerVersion.CURRENT.toString(),
+                CorruptionCheckSettings.NONE);
     }
 
     /** A real process restarts itself after it was superseded. */

@@ -6,6 +6,7 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.ClientType;
 import io.actd.requests.RpcException;
+import io.actd.requests.service.RpcMethods;
 import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.concurrent.CompletableFuture;
@@ -79,8 +80,13 @@ final class WatchConnection {
         });
         var batches = Flow.<Message>create()
                 .batch(BUFFERED_RESPONSES, first -> Stream.<Message>builder().add(first), Stream.Builder::add);
-        server.watch(
-                type, source, batches.mapAsync(1, this::read), closed, failure -> onFailure(server.process(), failure));
+        server.stream(
+                RpcMethods.WATCH,
+                type,
+                source,
+                batches.mapAsync(1, this::read),
+                closed,
+                failure -> onFailure(server.process(), failure));
     }
 
     /** Declares whether the member may send this stream to another member. */

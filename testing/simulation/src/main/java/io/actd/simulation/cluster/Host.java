@@ -6,6 +6,7 @@ import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.extensions.standby.StandbyExtension;
+import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.node.extension.Extensions;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +76,7 @@ public final class Host {
         default void onProcessExit(Host host, ExitCause cause, @Nullable Throwable reason) {}
     }
 
-    /** The standby is left out, because it needs threads and sockets. */
+    /** The standby gets its simulated transport in {@link #runAsStandby}. */
     private static final FlagTable FLAG_TABLE = FlagTable.load(Extensions.ALL.stream()
             .filter(extension -> !(extension instanceof StandbyExtension))
             .toList());
@@ -89,6 +91,7 @@ public final class Host {
     private final HostClock clock = new HostClock();
     private final ClientPort clientPort = new ClientPort();
     private FlagTable flagTable = FLAG_TABLE;
+    private List<String> standbyFlags = List.of();
     private final CrashInjector crashes = new CrashInjector(this);
 
     /** The configuration on the command line; a replaced member runs with another id. */
@@ -203,8 +206,8 @@ public final class Host {
 
     /** Returns the command line from which the extensions of the next process are set up. */
     FlagValues extensionFlags() {
-        if (managed == null) return new FlagValues(flagTable);
-        var arguments = List.of(
+        if (managed == null) return isStandby() ? parse(standbyFlags) : new FlagValues(flagTable);
+        return parse(List.of(
                 "--name=" + name,
                 "--initial-advertise-peer-urls=" + addresses.advertised(),
                 "--initial-cluster-token=",
@@ -213,7 +216,10 @@ public final class Host {
                 "--voters=" + managed.getVoters(),
                 "--leader-zone=" + managed.getLeaderZone(),
                 "--voter-grace-period=" + managed.getVoterGraceMillis() + "ms",
-                "--replica-grace-period=" + managed.getReplicaGraceMillis() + "ms");
+                "--replica-grace-period=" + managed.getReplicaGraceMillis() + "ms"));
+    }
+
+    private FlagValues parse(List<String> arguments) {
         try {
             return CommandLine.parse(flagTable, arguments);
         } catch (UsageException | ConfigException e) {
@@ -395,6 +401,22 @@ public final class Host {
     /** Starts later processes with an empty list of extensions. */
     public void omitExtensions() {
         flagTable = FlagTable.load(List.of());
+    }
+
+    /**
+     * Starts later processes with the standby as their only extension. The membership must be manual.
+     *
+     * @param flags must include {@code --standby-of}
+     * @param transport connects the current process to the source
+     */
+    public void runAsStandby(List<String> flags, Supplier<SourceTransport> transport) {
+        standbyFlags = flags;
+        flagTable = FlagTable.load(
+                List.of(new StandbyExtension(given -> transport.get(), engine -> MemberInstance::openBackend)));
+    }
+
+    boolean isStandby() {
+        return !standbyFlags.isEmpty();
     }
 
     /** Returns whether the member is expected to shed load. */

@@ -15,6 +15,8 @@ import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.StorageSettings;
 import io.actd.extensions.MemberSetup;
+import io.actd.extensions.NodeStatus;
+import io.actd.extensions.OpenedMember;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.blob.BlobBackend;
@@ -36,6 +38,7 @@ import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.SimulatedSystem;
 import io.actd.simulation.scheduler.VirtualProcess;
 import io.actd.statemachine.StateMachine;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +47,6 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -116,12 +118,14 @@ final class MemberInstance implements ObservedJournal.Listener {
     }
 
     private StorageSettings storage() {
-        Function<Path, Backend> databases = path -> FileBackend.open(path, environment.disk());
         return new StorageSettings(
-                (directory, same) ->
-                        new SerializedBackend(SplitBackend.open(directory, databases, environment, BLOBS), process),
+                (directory, same) -> new SerializedBackend(openBackend(directory, environment), process),
                 WAL_SEGMENT_BYTES,
                 host.snapshotChunkBytes());
+    }
+
+    static Backend openBackend(Path directory, Environment environment) {
+        return SplitBackend.open(directory, path -> FileBackend.open(path, environment.disk()), environment, BLOBS);
     }
 
     VirtualProcess process() {
@@ -272,6 +276,7 @@ final class MemberInstance implements ObservedJournal.Listener {
                 : host.flags();
         var extensions = setUpExtensions();
         extensions.addMemberListener(host::onEvent);
+        if (host.isStandby()) extensions.starting(host.flags());
         var dependencies = new MemberDependencies(
                 environment,
                 storage(),
@@ -281,10 +286,13 @@ final class MemberInstance implements ObservedJournal.Listener {
         var guardian = Member.create(config, dependencies, settings, this::onReport);
         var system = SimulatedSystem.create(process, guardian, this);
         actors = system;
-        server = ready.thenCombine(
-                SimulatedSystem.materializer(system),
-                (api, streams) ->
-                        new SimulatedServer(process, streams, api, config.electionTimeout(), extensions.forApi()));
+        server = (host.isStandby() ? opened : ready)
+                .thenCombine(
+                        SimulatedSystem.materializer(system),
+                        (api, streams) -> new SimulatedServer(
+                                process, streams, api, config.electionTimeout(), extensions.forApi()));
+        if (host.isStandby())
+            server.thenAccept(started -> process.submit("opened", () -> startStandby(extensions, started)));
         // Runs on the thread that completes the future; the Java API would use a thread of the common pool.
         system.whenTerminated()
                 .onComplete(
@@ -293,6 +301,26 @@ final class MemberInstance implements ObservedJournal.Listener {
                             return done;
                         },
                         ExecutionContext.fromExecutor(Runnable::run));
+    }
+
+    /** The tasks of the other extensions need threads and sockets, so only a standby's are run. */
+    private void startStandby(MemberSetup extensions, SimulatedServer started) {
+        var member = new OpenedMember(
+                Objects.requireNonNull(actors),
+                host.config(),
+                opened.join(),
+                started.processor(),
+                false,
+                () -> new NodeStatus(0, 0, List.of()),
+                reason -> process.submit("reopen", () -> {
+                    host.stop(Host.ExitCause.STOPPED);
+                    host.start();
+                }));
+        try {
+            extensions.opened(member);
+        } catch (IOException e) {
+            onExited(e);
+        }
     }
 
     private MemberSetup setUpExtensions() {

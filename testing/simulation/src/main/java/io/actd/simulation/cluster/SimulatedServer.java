@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.protocol.PutMetadata;
-import io.actd.protocol.api.WatchRequest;
 import io.actd.requests.AuthConfig;
 import io.actd.requests.Caller;
 import io.actd.requests.ClientType;
@@ -72,6 +71,10 @@ public final class SimulatedServer {
         return process;
     }
 
+    RequestProcessor processor() {
+        return processor;
+    }
+
     /** Returns how many tasks wait in the scheduler. */
     public int queuedTasks() {
         return Stream.of(Priority.values())
@@ -89,12 +92,9 @@ public final class SimulatedServer {
      *
      * @param cancelled completes when the client no longer waits
      */
-    @SuppressWarnings("unchecked") // the message has the type that its method takes
     public CompletableFuture<Message> call(RpcRequest request, long timeoutNanos, CompletableFuture<Done> cancelled) {
-        // As a transport does, this finds the method by its name, because an extension may have replaced it.
         var name = request.method().descriptor();
-        var method = (RpcMethod<Message>) Objects.requireNonNull(
-                methods.of(name.getService().getFullName()).get(name.getName()));
+        var method = method(name.getService().getFullName(), name.getName());
         var caller = new Caller(
                 origin(cancelled),
                 new Caller.Credentials.Trusted(request.user()),
@@ -120,15 +120,22 @@ public final class SimulatedServer {
         return response;
     }
 
-    /** Serves a Watch RPC with all permissions, as fast as {@code reader} pulls, until it fails or is cancelled. */
-    public void watch(
+    /** As a transport does, this finds a method by its name, because an extension may have replaced it. */
+    @SuppressWarnings("unchecked") // each caller passes the type that the method takes
+    public RpcMethod<Message> method(String service, String name) {
+        return (RpcMethod<Message>) Objects.requireNonNull(methods.of(service).get(name));
+    }
+
+    /** Serves a streaming RPC with all permissions, as fast as {@code reader} pulls, until it fails or is cancelled. */
+    public <Q extends Message> void stream(
+            RpcMethod<Q> method,
             ClientType type,
-            Source<WatchRequest, NotUsed> requests,
+            Source<Q, NotUsed> requests,
             Flow<Message, ?, NotUsed> reader,
             CompletableFuture<Done> cancelled,
             Consumer<Throwable> onFailure) {
         stream(
-                RpcMethods.WATCH,
+                method,
                 requests,
                 new Caller(
                         origin(cancelled),
