@@ -120,7 +120,12 @@ class StandbyForwardingIT extends StandbyTestBase {
             // The user may write the first keys of this lease, which is all that a call is checked for at first.
             putLeased(old, "secret", 7, 600);
             for (int i = 0; i < 100; i++) {
-                old.call(KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(bytes("app/" + i)).setLease(7).build());
+                old.call(
+                        KVGrpc.getPutMethod(),
+                        PutRequest.newBuilder()
+                                .setKey(bytes("app/" + i))
+                                .setLease(7)
+                                .build());
             }
             stranger.put("a", "1");
             succeeds(etcdctl(etcd, "auth enable"));

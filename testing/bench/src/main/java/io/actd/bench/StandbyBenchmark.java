@@ -120,8 +120,9 @@ record StandbyBenchmark(String actd, String etcd, int members, Path workDir) {
         int port = standby.leaderPort();
         var channel = ServerUnderTest.channel(port);
         try {
-            for (int i = 0; i < WARM_UP_PUTS; i++)
+            for (int i = 0; i < WARM_UP_PUTS; i++) {
                 ServerUnderTest.call(channel, KVGrpc.getPutMethod(), Workloads.HOT_PUT);
+            }
             var promote =
                     StandbyChangeRequest.newBuilder().setAction(Action.PROMOTE).build();
             var command = CompletableFuture.supplyAsync(

@@ -291,8 +291,9 @@ final class MemberInstance implements ObservedJournal.Listener {
                         SimulatedSystem.materializer(system),
                         (api, streams) -> new SimulatedServer(
                                 process, streams, api, config.electionTimeout(), extensions.forApi()));
-        if (host.isStandby())
+        if (host.isStandby()) {
             server.thenAccept(started -> process.submit("opened", () -> startStandby(extensions, started)));
+        }
         // Runs on the thread that completes the future; the Java API would use a thread of the common pool.
         system.whenTerminated()
                 .onComplete(
