@@ -69,8 +69,19 @@ record SourceClient(
      * order, because it delays the writes of the member that does it.
      */
     CompletionStage<List<SourceMember>> followersFirst() {
+        return sortByRole(members());
+    }
+
+    /**
+     * Like {@link #followersFirst}, but begins with the follower that is least likely to serve the watch or forwarded
+     * writes. Both would wait while that member computes a hash.
+     */
+    CompletionStage<List<SourceMember>> lastFollowerFirst() {
+        return sortByRole(members().reversed());
+    }
+
+    private static CompletionStage<List<SourceMember>> sortByRole(List<SourceMember> members) {
         record Ranked(SourceMember member, SourceMember.Role role) {}
-        var members = members();
         if (members.size() == 1) return Stages.of(members);
         var roles = members.stream().map(member -> member.role().thenApply(role -> new Ranked(member, role)));
         return Stages.all(roles.toList()).thenApply(ranked -> ranked.stream()

@@ -32,7 +32,8 @@ record Verifier(Attempt attempt, UpdateProposer proposer) {
 
     /** A difference must show repeatedly, because the hash of etcd can depend on how far its compaction has come. */
     private CompletionStage<String> verify(int rounds) {
-        var compared = attempt.source.followersFirst().thenCompose(members -> compareWithAny(members, new TreeMap<>()));
+        var compared =
+                attempt.source.lastFollowerFirst().thenCompose(members -> compareWithAny(members, new TreeMap<>()));
         return Stages.recover(compared, StandbyException.class, failure -> {
             if (rounds == 1) throw failure;
             return attempt.sleep(StandbyTask.MIN_PAUSE).thenCompose(slept -> verify(rounds - 1));
