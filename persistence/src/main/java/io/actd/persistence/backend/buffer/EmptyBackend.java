@@ -3,8 +3,6 @@ package io.actd.persistence.backend.buffer;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
-import java.util.Arrays;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** An empty, read-only backend for a write buffer that is never flushed. */
@@ -16,7 +14,7 @@ final class EmptyBackend implements Backend, Backend.View {
 
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
-        return new MapCursor(new TreeMap<>(Arrays::compareUnsigned), from, to);
+        return new AppendOnlyRecords().cursor(from, to);
     }
 
     @Override

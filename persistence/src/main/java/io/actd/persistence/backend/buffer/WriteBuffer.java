@@ -9,11 +9,11 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +21,20 @@ import org.jspecify.annotations.Nullable;
  * The records written between two flushes: the latest value of each key, or its deletion. One writer, any number of
  * readers.
  *
- * <p>Each bucket has a sorted map. {@link LazyRecords} are kept beside that of bucket {@code key}.
+ * <p>Records that arrive in ascending order, as revisions do, are appended to an array. From the first out-of-order
+ * record on, the records of that bucket go to a sorted map, which shadows the array. {@link LazyRecords} are kept
+ * beside both.
  */
 final class WriteBuffer {
     /** The sentinel for a deleted record, compared by identity. */
     static final byte[] DELETED = new byte[0];
 
     private static final int RECORD_OVERHEAD_BYTES = 8;
-    private static final int RECORD_HEAP_BYTES = 112;
+    private static final int RECORD_HEAP_BYTES = 80;
     /** The heap for one batch of {@link #forEachRevisionBatch}. */
     private static final int BATCH_HEAP_BYTES = 2 << 20;
 
-    private final Map<Bucket, NavigableMap<byte[], byte[]>> buckets = new EnumMap<>(Bucket.class);
+    private final Map<Bucket, BucketBuffer> buckets = new EnumMap<>(Bucket.class);
     private final AtomicLong recordCount = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     /** In ascending order. Neither {@link #recordCount} nor {@link #bytes} includes them. */
@@ -40,25 +42,40 @@ final class WriteBuffer {
 
     private final AtomicLong lazyBytes = new AtomicLong();
     private final AtomicLong lazyHeapBytes = new AtomicLong();
-    /** Whether a record of bucket {@code key} was deleted, or was not greater than all others. */
-    private volatile boolean hasUnorderedRevisions;
 
-    private byte[] lastRevision = new byte[0];
+    private static final class BucketBuffer {
+        private final AppendOnlyRecords appended = new AppendOnlyRecords();
+        private final ConcurrentSkipListMap<byte[], byte[]> outOfOrder =
+                new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
-    WriteBuffer() {
-        for (var bucket : Bucket.values()) buckets.put(bucket, new ConcurrentSkipListMap<>(Arrays::compareUnsigned));
+        /** Returns the replaced value if it was in the map. */
+        byte @Nullable [] put(byte[] key, byte[] value) {
+            if (value != DELETED && outOfOrder.isEmpty() && appended.append(key, value)) return null;
+            return outOfOrder.put(key, value);
+        }
+
+        byte @Nullable [] get(byte[] key) {
+            var value = outOfOrder.isEmpty() ? null : outOfOrder.get(key);
+            return value != null ? value : appended.get(key);
+        }
+
+        /** Passes the records of the array first, because those of the map replace them. */
+        void forEach(BiConsumer<byte[], byte[]> action) {
+            appended.forEach(action);
+            outOfOrder.forEach(action);
+        }
     }
 
-    private NavigableMap<byte[], byte[]> bufferOf(Bucket bucket) {
+    WriteBuffer() {
+        for (var bucket : Bucket.values()) buckets.put(bucket, new BucketBuffer());
+    }
+
+    private BucketBuffer bufferOf(Bucket bucket) {
         return Objects.requireNonNull(buckets.get(bucket));
     }
 
     /** Buffers a value, or a deletion if it is {@link #DELETED}. Writer only. */
     void put(Bucket bucket, byte[] key, byte[] value) {
-        if (bucket == Bucket.KEY) {
-            if (value == DELETED || Arrays.compareUnsigned(key, lastRevision) <= 0) hasUnorderedRevisions = true;
-            lastRevision = key;
-        }
         long added = size(key, value);
         var replaced = bufferOf(bucket).put(key, value);
         if (replaced != null) added -= size(key, replaced);
@@ -100,14 +117,16 @@ final class WriteBuffer {
     }
 
     /**
-     * Adds the cursors that together have the buffered records of a range. One without an upper bound ends at the key
+     * Adds a cursor for each non-empty structure, the shadowing one first. One without an upper bound ends at the key
      * that is now the last, so that it does not follow the writer.
      */
     void addCursors(List<Backend.Cursor> cursors, Bucket bucket, byte[] from, byte @Nullable [] to) {
         var buffer = bufferOf(bucket);
-        if (!buffer.isEmpty()) {
-            cursors.add(new MapCursor(buffer, from, to != null ? to : RecordCodec.successor(buffer.lastKey())));
+        if (!buffer.outOfOrder.isEmpty()) {
+            var end = to != null ? to : RecordCodec.successor(buffer.outOfOrder.lastKey());
+            cursors.add(new MapCursor(buffer.outOfOrder, from, end));
         }
+        if (buffer.appended.size() > 0) cursors.add(buffer.appended.cursor(from, to));
         if (bucket == Bucket.KEY) lazy.forEach(records -> cursors.add(records.scan(from, to)));
     }
 
@@ -116,15 +135,16 @@ final class WriteBuffer {
      * Returns the last batch instead of passing it on. That is empty only if there are no such records.
      */
     WriteBatch forEachRevisionBatch(Consumer<WriteBatch> action) {
-        if (hasUnorderedRevisions) throw new IllegalStateException("revisions are out of order");
+        if (!bufferOf(Bucket.KEY).outOfOrder.isEmpty()) throw new IllegalStateException("revisions are out of order");
+        var appended = bufferOf(Bucket.KEY).appended;
         var parts = new ArrayList<Backend.Cursor>();
         var from = new byte[0];
         for (var records : lazy) {
-            parts.add(new MapCursor(bufferOf(Bucket.KEY), from, records.firstKey()));
+            parts.add(appended.cursor(from, records.firstKey()));
             from = records.firstKey();
             parts.add(records.scan(from, null));
         }
-        parts.add(new MapCursor(bufferOf(Bucket.KEY), from, null));
+        parts.add(appended.cursor(from, null));
         var batch = new WriteBatch();
         long batchBytes = 0;
         for (var part : parts) {
