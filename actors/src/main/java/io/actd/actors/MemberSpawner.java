@@ -296,6 +296,7 @@ final class MemberSpawner {
                 snapshots,
                 receiver,
                 walReader,
+                () -> files.wal().firstIndexCheaperThanSnapshot(config.maxWalsForAbsentPeers()),
                 walTimer,
                 this::onStatus,
                 peerList);

@@ -290,6 +290,7 @@ public final class TestServer implements AutoCloseable {
                 dir,
                 dir.resolve("member").resolve("wal"),
                 /* maxWals= */ 5,
+                /* maxWalsForAbsentPeers= */ 0,
                 /* heartbeat= */ Duration.ofMillis(100),
                 /* electionTimeout= */ Duration.ofSeconds(1),
                 /* preVote= */ true,

@@ -84,6 +84,9 @@ final class Progress {
     /** Ticks since the peer's last response (thesis §6.2). A peer that has never responded counts as long silent. */
     private long silentTicks = Integer.MAX_VALUE;
 
+    /** Ticks since the leader began to track the peer. */
+    private long trackedTicks;
+
     /** From the peer's last {@link Message.HeartbeatResponse}; -1 before the first. */
     private long neededSnapshotIndex = -1;
 
@@ -132,6 +135,7 @@ final class Progress {
 
     void tick() {
         silentTicks++;
+        trackedTicks++;
         retainedInWal &= !isInactive();
     }
 
@@ -336,6 +340,16 @@ final class Progress {
     long retainAfterIndex() {
         if (state instanceof Snapshot(long fromIndex)) return fromIndex;
         return !isInactive() || catchingUp ? matchIndex : Long.MAX_VALUE;
+    }
+
+    /** Returns true if the peer is inactive, but this leader has missed it for fewer than {@code maxTicks}. */
+    boolean isRecentlyAbsent(long maxTicks) {
+        return isInactive() && Math.min(silentTicks, trackedTicks) < maxTicks;
+    }
+
+    /** Returns the match index. Until that is known, it returns the index at which the leader probes. */
+    long estimatedMatchIndex() {
+        return matchIndex > 0 ? matchIndex : nextIndex - 1;
     }
 
     void onDelivered(SnapshotMetadata snapshot) {

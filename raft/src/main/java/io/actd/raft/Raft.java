@@ -271,6 +271,15 @@ public final class Raft {
         return role instanceof Leader leader ? leader.replication.retainAfterIndex() : Long.MAX_VALUE;
     }
 
+    /**
+     * Returns the index at which the log of each inactive peer ends, if this leader has missed that peer for fewer than
+     * {@code maxTicks}. For a peer that has not responded in this term, it is the end of this member's log at its
+     * election. The list is empty in the other roles.
+     */
+    public List<Long> absentPeerIndices(long maxTicks) {
+        return role instanceof Leader leader ? leader.replication.absentPeerIndices(maxTicks) : List.of();
+    }
+
     /** Returns the size of the in-memory log. */
     public long logBytes() {
         return state.log().sizeBytes();

@@ -336,6 +336,14 @@ final class Replication {
         return from;
     }
 
+    /** See {@link Raft#absentPeerIndices}. */
+    List<Long> absentPeerIndices(long maxTicks) {
+        return peers.values().stream()
+                .filter(progress -> progress.isRecentlyAbsent(maxTicks))
+                .map(Progress::estimatedMatchIndex)
+                .toList();
+    }
+
     // ---- majorities
 
     /** Returns the highest index that is durable on a majority of the voters (§5.3). */

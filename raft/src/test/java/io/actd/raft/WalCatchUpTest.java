@@ -128,7 +128,7 @@ class WalCatchUpTest {
         assertFalse(node.raft.mayNeedSnapshot(3));
 
         for (int i = 0; i < 100; i++) node.on(new Event.Tick()).receive(node.ack(2, 6));
-        assertTrue(node.raft.mayNeedSnapshot(3), "the WAL retains nothing for a silent peer");
+        assertTrue(node.raft.mayNeedSnapshot(3), "the WAL may have released the entries of a silent peer");
     }
 
     @Test
@@ -194,6 +194,21 @@ class WalCatchUpTest {
             for (int tick = 0; tick < 30; tick++) node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0, 0));
             assertEquals(match == 4 ? 4 : 7, node.raft.retainAfterIndex());
         }
+    }
+
+    private static void tickWithoutThirdPeer(SingleNodeFixture node, int ticks) {
+        for (int tick = 0; tick < ticks; tick++) node.tick(1).receive(new HeartbeatResponse(2, 1, 1, 0, 0));
+    }
+
+    @Test
+    void peerIsDown_itsIndexIsReportedForALimitedTime() {
+        var node = leader(0);
+        node.receive(node.ack(3, 4));
+        assertEquals(List.of(), node.raft.absentPeerIndices(100));
+        tickWithoutThirdPeer(node, 99);
+        assertEquals(List.of(4L), node.raft.absentPeerIndices(100));
+        tickWithoutThirdPeer(node, 1);
+        assertEquals(List.of(), node.raft.absentPeerIndices(100));
     }
 
     @Test

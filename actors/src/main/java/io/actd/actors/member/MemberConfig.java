@@ -15,6 +15,7 @@ import java.util.List;
  * @param dataDir the directory that contains {@code member/}
  * @param walDir the directory of the WAL
  * @param maxWals WAL segments to retain; 0 for all
+ * @param maxWalsForAbsentPeers the most WAL segments that a leader retains for a peer that is down; 0 for no limit
  * @param heartbeat the duration of one tick
  * @param electionTimeout a multiple of {@code heartbeat}
  * @param preVote whether an election starts with a pre-vote (thesis §9.6)
@@ -42,6 +43,7 @@ public record MemberConfig(
         Path dataDir,
         Path walDir,
         int maxWals,
+        int maxWalsForAbsentPeers,
         Duration heartbeat,
         Duration electionTimeout,
         boolean preVote,
@@ -119,6 +121,7 @@ public record MemberConfig(
                 dataDir,
                 walDir,
                 maxWals,
+                maxWalsForAbsentPeers,
                 heartbeat,
                 electionTimeout,
                 preVote,

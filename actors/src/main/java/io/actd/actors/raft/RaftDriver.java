@@ -69,7 +69,8 @@ final class RaftDriver {
         this.installer =
                 new SnapshotInstaller(dependencies.receiver(), openAdapter, applier, wal, dependencies.metrics());
         this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromWalReader::new);
-        this.compactor = new LogCompactor(config, wal, environment.memory().of(LogMemory.ENTRIES));
+        this.compactor = new LogCompactor(
+                config, wal, environment.memory().of(LogMemory.ENTRIES), dependencies.firstRetainableIndex());
         this.transferIds = SnapshotSenders.newTransferIds(environment.clock());
 
         this.tickAdvance = InitialTickAdvance.of(dependencies);
@@ -271,7 +272,7 @@ final class RaftDriver {
 
     void onStoreDurable(SnapshotMetadata snapshot) {
         feed(compactor.compactEvent(snapshot));
-        compactor.saveIfDue(snapshot, raft().retainAfterIndex(), raft().membershipIndex());
+        compactor.saveIfDue(snapshot, raft());
     }
 
     // ---- time

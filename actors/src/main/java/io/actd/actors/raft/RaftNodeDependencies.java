@@ -17,6 +17,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.raft.RaftConfig;
 import io.actd.statemachine.StateView;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -26,6 +27,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param proposals takes the commands that the node proposes itself
  * @param snapshots what a leader needs to send a snapshot
  * @param walReader reads entries that are no longer in memory
+ * @param firstRetainableIndex returns the first index that the WAL may retain for a peer that is down
  * @param onStatus receives each new status, on the node's thread; must not block
  * @param onMembershipChange runs there at startup and whenever the applied membership has changed; must not block
  */
@@ -39,6 +41,7 @@ public record RaftNodeDependencies(
         SnapshotDependencies snapshots,
         ActorRef<SnapshotReceiver.Command> receiver,
         ActorRef<WalReader.Read> walReader,
+        LongSupplier firstRetainableIndex,
         OperationTimer walTimer,
         Consumer<RaftStatus> onStatus,
         Runnable onMembershipChange) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that missed more entries than its peers' logs retain receives a snapshot (§7). */
@@ -61,6 +62,35 @@ class ClusterSnapshotTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "false, 0, 0, false",
+        "true, 0, 0, false",
+        "false, 1500, 0, true", // more than half of the store
+        "false, 0, 2, true"
+    })
+    void memberOfALargeStoreWasDown_getsASnapshotOnlyIfItsLogExceedsALimit(
+            boolean wasLeader, int missedValues, int maxSegments, boolean getsSnapshot) {
+        try (var cluster = TestCluster.retainingForAbsentPeers(dir, maxSegments)) {
+            writeLargeValues(cluster.leader(), 24);
+            var absent = wasLeader ? cluster.leader() : cluster.follower();
+            assertEquals(1 << 16, absent.valueOf("large23").length());
+            cluster.disconnect(absent);
+            var leader = cluster.leaderAmong(cluster.without(absent));
+            for (int i = 0; i < missedValues; i++) ok(leader.put("missed" + i, "v".repeat(2000)));
+            leader.write(2 * MORE_THAN_KEPT);
+            leader.awaitShortLog();
+            heal(cluster);
+            assertEquals("v2599", absent.valueOf("k99"));
+            assertEquals(getsSnapshot, chunks.get() > 0);
+        }
+    }
+
+    private static void writeLargeValues(TestMember member, int count) {
+        var value = "v".repeat(1 << 16);
+        for (int i = 0; i < count; i++) ok(member.put("large" + i, value));
+    }
+
     private static void leaveBehind(TestCluster cluster, TestMember peer) {
         cluster.disconnect(peer);
         var leader = cluster.leaderAmong(cluster.without(peer));
@@ -85,8 +115,7 @@ class ClusterSnapshotTest {
     private static void leaveFarBehind(TestCluster cluster, TestMember peer) {
         cluster.disconnect(peer);
         var leader = cluster.leaderAmong(cluster.without(peer));
-        var value = "v".repeat(1 << 16);
-        for (int i = 0; i < 48; i++) ok(leader.put("large" + i, value));
+        writeLargeValues(leader, 48);
         leader.write(MORE_THAN_KEPT);
         leader.awaitShortLog();
     }

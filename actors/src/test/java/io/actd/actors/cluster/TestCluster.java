@@ -68,6 +68,9 @@ public final class TestCluster implements AutoCloseable {
     private CorruptionCheckSettings corruptionChecks = CorruptionCheckSettings.NONE;
     private Duration leaseCheckpointInterval = Duration.ofSeconds(2);
 
+    /** By default, a disconnected peer soon needs a snapshot, however large the store is. */
+    private int maxWalsForAbsentPeers = 1;
+
     private TestCluster(Path dir, MemberConfig.Reconfiguration reconfiguration, Duration electionTimeout) {
         this.electionTimeout = electionTimeout;
         this.dir = dir;
@@ -127,6 +130,13 @@ public final class TestCluster implements AutoCloseable {
             Duration electionTimeout) {
         var cluster = new TestCluster(dir, reconfiguration, electionTimeout);
         cluster.corruptionChecks = checks;
+        return started(cluster.addThree(VERSION, VERSION, VERSION));
+    }
+
+    /** Bootstraps three members whose leader retains this many WAL segments for a peer that is down; 0 for no limit. */
+    static TestCluster retainingForAbsentPeers(Path dir, int maxSegments) {
+        var cluster = new TestCluster(dir, UNCHECKED, ELECTION_TIMEOUT);
+        cluster.maxWalsForAbsentPeers = maxSegments;
         return started(cluster.addThree(VERSION, VERSION, VERSION));
     }
 
@@ -238,6 +248,7 @@ public final class TestCluster implements AutoCloseable {
                         home)
                 .start(start)
                 .initialMembers(initial)
+                .maxWalsForAbsentPeers(maxWalsForAbsentPeers)
                 .heartbeat(HEARTBEAT)
                 .electionTimeout(electionTimeout)
                 .snapshotCount(1000)
@@ -304,7 +315,7 @@ public final class TestCluster implements AutoCloseable {
         network.isolate(one.id);
     }
 
-    /** Disconnects the peer for more than two quorum checks, after which no leader retains entries for it. */
+    /** Disconnects the peer for more than two quorum checks, after which it counts as down. */
     void disconnect(TestMember peer) {
         var heartbeats = new AtomicInteger();
         network.drop(message -> {

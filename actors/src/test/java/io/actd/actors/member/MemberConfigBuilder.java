@@ -18,6 +18,7 @@ public final class MemberConfigBuilder {
     private final Path dataDir;
     private final Path walDir;
     private final int maxWals = 5;
+    private int maxWalsForAbsentPeers;
     private Duration heartbeat = Duration.ofMillis(100);
     private Duration electionTimeout = Duration.ofSeconds(1);
     private final boolean preVote = true;
@@ -52,6 +53,11 @@ public final class MemberConfigBuilder {
 
     public MemberConfigBuilder initialMembers(List<Member> value) {
         initialMembers = value;
+        return this;
+    }
+
+    public MemberConfigBuilder maxWalsForAbsentPeers(int segments) {
+        maxWalsForAbsentPeers = segments;
         return this;
     }
 
@@ -129,6 +135,7 @@ public final class MemberConfigBuilder {
                 dataDir,
                 walDir,
                 maxWals,
+                maxWalsForAbsentPeers,
                 heartbeat,
                 electionTimeout,
                 preVote,

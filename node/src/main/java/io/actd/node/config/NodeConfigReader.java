@@ -87,6 +87,7 @@ record NodeConfigReader(FlagValues flags) {
                 dataDir,
                 walDir,
                 /* maxWals= */ clamp(flags.number("max-wals")),
+                /* maxWalsForAbsentPeers= */ flags.isSet("max-wals") ? clamp(flags.number("max-wals")) : 0,
                 /* heartbeat= */ Duration.ofMillis(flags.number("heartbeat-interval")),
                 /* electionTimeout= */ Duration.ofMillis(flags.number("election-timeout")),
                 /* preVote= */ flags.bool("pre-vote"),

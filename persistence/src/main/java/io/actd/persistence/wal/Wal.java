@@ -84,6 +84,19 @@ public final class Wal implements AutoCloseable {
         segments.snapshotBytes = bytes;
     }
 
+    /**
+     * Returns the index at which the log begins that is readable and cheaper to send than a snapshot. Applying entries
+     * takes longer than loading as many bytes of a snapshot, so that log has at most half the size. Thread-safe.
+     *
+     * @param maxSegments limits the log further; 0 for no limit
+     */
+    public long firstIndexCheaperThanSnapshot(int maxSegments) {
+        var readable = extent.segments();
+        long count = 1 + segments.snapshotBytes.getAsLong() / 2 / options.segmentBytes();
+        if (maxSegments > 0) count = Math.min(count, maxSegments);
+        return readable.get((int) Math.max(0, readable.size() - count)).name().firstIndex();
+    }
+
     Extent extent() {
         return extent;
     }

@@ -37,6 +37,7 @@ public final class MemberSettings {
                 dataDir,
                 dataDir.resolve("member").resolve("wal"),
                 /* maxWals= */ 2,
+                /* maxWalsForAbsentPeers= */ 0,
                 /* heartbeat= */ Duration.ofMillis(100),
                 /* electionTimeout= */ ELECTION_TIMEOUT,
                 /* preVote= */ true,

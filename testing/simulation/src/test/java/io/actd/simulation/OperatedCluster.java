@@ -134,6 +134,7 @@ final class OperatedCluster implements AutoCloseable {
                 dataDir,
                 dataDir.resolve("member").resolve("wal"),
                 /* maxWals= */ 5,
+                /* maxWalsForAbsentPeers= */ 0,
                 /* heartbeat= */ Duration.ofMillis(100),
                 electionTimeout,
                 /* preVote= */ true,
