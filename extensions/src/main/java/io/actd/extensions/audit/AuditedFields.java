@@ -31,6 +31,7 @@ public final class AuditedFields {
             "dry_run",
             "force",
             "bump_revision",
+            "ignore_clients",
             "physical",
             "compare",
             "success",
