@@ -103,7 +103,7 @@ final class PeerMessageRouter implements PeerListener {
 
     /**
      * Returns whether to pass a message to Raft. A member that cannot take more entries ignores heartbeats too, so that
-     * the leader neither sends nor retains entries for it. It still votes, but cannot win an election.
+     * the leader treats it as down, and sends it none. It still votes, but cannot win an election.
      */
     private boolean accepts(Message message) {
         var fitness = member.serviceStatus().fitness();

@@ -342,9 +342,15 @@ final class Progress {
         return !isInactive() || catchingUp ? matchIndex : Long.MAX_VALUE;
     }
 
-    /** Returns true if the peer is inactive, but this leader has missed it for fewer than {@code maxTicks}. */
+    /**
+     * Returns true if the peer is inactive, but this leader has missed it for fewer than {@code maxTicks}. A new peer
+     * that has acknowledged nothing does not count, because it begins with a snapshot.
+     */
     boolean isRecentlyAbsent(long maxTicks) {
-        return isInactive() && Math.min(silentTicks, trackedTicks) < maxTicks;
+        boolean isSilentSinceElection = silentTicks > trackedTicks;
+        return isInactive()
+                && (matchIndex > 0 || isSilentSinceElection)
+                && Math.min(silentTicks, trackedTicks) < maxTicks;
     }
 
     /** Returns the match index. Until that is known, it returns the index at which the leader probes. */

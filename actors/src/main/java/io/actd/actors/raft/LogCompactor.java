@@ -5,8 +5,6 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.raft.Event;
 import io.actd.raft.Raft;
 import io.actd.raft.SnapshotMetadata;
-import java.time.Duration;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,13 +15,11 @@ final class LogCompactor {
     /** Startup reads all entries after the last snapshot record into memory, so their bytes are bounded too. */
     private static final long MAX_BYTES_BETWEEN_SNAPSHOTS = 4 << 20;
 
-    /** For how long a leader retains the log for a peer that is down. That covers the reboot of a large host. */
-    private static final Duration MAX_ABSENCE = Duration.ofHours(1);
-
+    private final RaftNodeDependencies dependencies;
     private final MemberConfig config;
     private final WalQueue wal;
     private final MemoryBudgets.Pool memory;
-    private final LongSupplier firstRetainableIndex;
+    private final AbsentPeerRetention absentPeers;
 
     /** Index of the last snapshot record, written or queued. */
     private long snapshotIndex;
@@ -31,11 +27,12 @@ final class LogCompactor {
     /** Large entries cause many snapshot records per second, so not all of them are logged. */
     private long loggedSnapshotIndex;
 
-    LogCompactor(MemberConfig config, WalQueue wal, MemoryBudgets.Pool memory, LongSupplier firstRetainableIndex) {
-        this.config = config;
+    LogCompactor(RaftNodeDependencies dependencies, WalQueue wal, MemoryBudgets.Pool memory) {
+        this.dependencies = dependencies;
+        this.config = dependencies.config();
         this.wal = wal;
         this.memory = memory;
-        this.firstRetainableIndex = firstRetainableIndex;
+        this.absentPeers = new AbsentPeerRetention(config.catchupEntries());
     }
 
     /** Records that the log starts after this snapshot, which was recovered or installed. */
@@ -67,20 +64,23 @@ final class LogCompactor {
                 || wal.bytesSinceSnapshot() >= Math.min(MAX_BYTES_BETWEEN_SNAPSHOTS, memory.limitBytes());
         if (!due || snapshot.index() <= snapshotIndex) return;
         snapshotIndex = snapshot.index();
-        long neededByPeers = Math.min(raft.retainAfterIndex(), retainForAbsentPeers(raft));
+        long neededByPeers = Math.min(raft.retainAfterIndex(), neededByAbsentPeers(raft));
         wal.add(snapshot, Math.min(snapshot.index() - config.catchupEntries(), neededByPeers));
         wal.writeNext();
     }
 
-    /** Returns the index from which the WAL keeps entries for peers that are down; {@link Long#MAX_VALUE} for none. */
-    private long retainForAbsentPeers(Raft raft) {
-        long first = firstRetainableIndex.getAsLong();
-        return raft.absentPeerIndices(MAX_ABSENCE.dividedBy(config.heartbeat())).stream()
-                .filter(index -> index > first)
-                // A new leader can only estimate where the log of such a peer ends.
-                .mapToLong(index -> Math.max(first + 1, index - config.catchupEntries()))
-                .min()
-                .orElse(Long.MAX_VALUE);
+    private long neededByAbsentPeers(Raft raft) {
+        var store = dependencies.state().store().space();
+        var heap = dependencies.environment().memory().of(MemoryBudgets.Budget.STATE);
+        // Measuring the files would block. So half of the room is left for garbage and for the engine's overhead.
+        long spareQuotaBytes = (config.quotaBytes() - store.sizeInUseBytes()) / 2;
+        var usage = new AbsentPeerRetention.Usage(
+                store.added(),
+                config.quotaBytes() > 0 ? spareQuotaBytes : Long.MAX_VALUE,
+                heap.limitBytes() - heap.usedBytes());
+        var indices = raft.absentPeerIndices(AbsentPeerRetention.MAX_ABSENCE.dividedBy(config.heartbeat()));
+        return absentPeers.keepFromIndex(
+                indices, dependencies.firstRetainableIndex().getAsLong(), usage);
     }
 
     /** Logs a durable snapshot record, at most once per snapshot count (spec OP-89). */

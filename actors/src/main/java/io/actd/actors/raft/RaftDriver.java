@@ -69,8 +69,8 @@ final class RaftDriver {
         this.installer =
                 new SnapshotInstaller(dependencies.receiver(), openAdapter, applier, wal, dependencies.metrics());
         this.walReadAdapter = context.messageAdapter(Event.LogRead.class, RaftNode.FromWalReader::new);
-        this.compactor = new LogCompactor(
-                config, wal, environment.memory().of(LogMemory.ENTRIES), dependencies.firstRetainableIndex());
+        this.compactor =
+                new LogCompactor(dependencies, wal, environment.memory().of(LogMemory.ENTRIES));
         this.transferIds = SnapshotSenders.newTransferIds(environment.clock());
 
         this.tickAdvance = InitialTickAdvance.of(dependencies);

@@ -86,7 +86,8 @@ public final class Wal implements AutoCloseable {
 
     /**
      * Returns the index at which the log begins that is readable and cheaper to send than a snapshot. Applying entries
-     * takes longer than loading as many bytes of a snapshot, so that log has at most half the size. Thread-safe.
+     * takes longer than loading as many bytes of a snapshot, so that log has at most half the size, plus the current
+     * segment. Thread-safe.
      *
      * @param maxSegments limits the log further; 0 for no limit
      */
