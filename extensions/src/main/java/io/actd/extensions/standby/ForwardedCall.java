@@ -1,6 +1,5 @@
 package io.actd.extensions.standby;
 
-import com.google.common.collect.Comparators;
 import com.google.protobuf.Message;
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -102,8 +101,9 @@ final class ForwardedCall<Q extends Message, R extends Message> {
         if (member.state().getEpoch() != state.getEpoch() || call.isUnwanted()) return attempt();
         operation.authorize(call);
         long knownRevision = member.copiedRevision();
-        var timeout = Comparators.min(TIMEOUT, Duration.ofNanos(Math.max(1, call.remainingNanos())));
-        return to.send(operation.method(), operation.request(), token, timeout, this::mayReceive)
+        // The response is needed even after the caller's deadline. It tells this write from those of the source's own
+        // clients, and lets a Lock call that was given up delete its key.
+        return to.send(operation.method(), operation.request(), token, TIMEOUT, this::mayReceive)
                 .handle((response, failure) ->
                         failure == null ? onResponse(response, state, knownRevision) : onFailure(to, failure))
                 .thenCompose(Function.identity());

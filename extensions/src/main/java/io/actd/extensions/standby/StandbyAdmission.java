@@ -158,8 +158,11 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
                 .await(Takeover.MAX_PAUSE, () -> standby.state().getPhase() != Phase.FENCING)
                 .thenApply(hasEnded -> {
                     var state = standby.visibleState();
-                    if (!StandbyTable.acceptsWrites(state.getPhase())) throw ReadOnlyStep.refusal(state);
-                    return Optional.empty();
+                    if (StandbyTable.acceptsWrites(state.getPhase())) return Optional.empty();
+                    EtcdError.STANDBY_READ_ONLY.throwIf(
+                            standby.settings.forwardsWrites() && StandbyTable.follows(state.getPhase()),
+                            "it does not forward this kind of request, so send it to " + state.getSource());
+                    throw ReadOnlyStep.refusal(state);
                 });
     }
 }

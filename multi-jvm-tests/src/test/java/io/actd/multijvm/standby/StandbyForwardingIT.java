@@ -18,16 +18,20 @@ import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
+import io.actd.protocol.lock.LockGrpc;
+import io.actd.protocol.lock.LockRequest;
 import io.actd.testkit.TcpProxy;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,7 +50,7 @@ class StandbyForwardingIT extends StandbyTestBase {
                 var lockers = new Lockers()) {
             assertSameResults(old, client);
             fails("with a request ID, a TTL", actdctl(actd, "put --ttl=8s a 1"));
-            fails("is a standby", etcdctl(actd, "role add reader"));
+            fails("does not forward this kind of request", etcdctl(actd, "role add reader"));
 
             var stayer = lockers.start(etcd.endpoint());
             lockers.start(actd.endpoint());
@@ -68,6 +72,33 @@ class StandbyForwardingIT extends StandbyTestBase {
             assertContains("No other client", change(actd, Action.PROMOTE));
             lockers.awaitRounds();
             succeeds(actdctl(actd, "put --ttl=8s a 1"));
+        }
+    }
+
+    @Test
+    void callerGivesUpItsForwardedLock_keyIsDeleted() throws IOException {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        var responses = new TcpProxy.Link();
+        try (var proxy = new TcpProxy(
+                        urls(source), socket -> Optional.of(new TcpProxy.Route(new TcpProxy.Link(), responses)));
+                var old = etcd.connect()) {
+            putLeased(old, "lock/holder", 7, 600);
+            putLeased(old, "session", 8, 600);
+            standby = Members.start(servers, configureStandby(1, SMALL_HEAP, FORWARD, "--standby-of=" + proxy.url()));
+            awaitEqualContents();
+            try (var client = standby.member(0).connect()) {
+                client.put("a", "1");
+                var lock = LockRequest.newBuilder().setName(bytes("lock")).setLease(8);
+                var briefly = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS);
+                responses.block();
+                fails(
+                        "DEADLINE_EXCEEDED",
+                        () -> ClientCalls.blockingUnaryCall(
+                                client.channel(), LockGrpc.getLockMethod(), briefly, lock.build()));
+                responses.open();
+                client.put("a", "2");
+                Await.until("an empty queue", () -> old.get("lock/8").getCount() == 0);
+            }
         }
     }
 

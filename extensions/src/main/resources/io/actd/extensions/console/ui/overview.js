@@ -87,9 +87,9 @@ const Finding = ({ check, critical, summary, evidence, advice, commands, members
   ${commands?.map(command => html`<code class="mono">${command}</code>`)}
 </section>`;
 
-function Standby({ state: { source, phase, verified_revision, verified_unix_millis }, lag_revisions = 0, lag_millis = 0 }) {
+function Standby({ state: { source, phase, verified_revision, verified_unix_millis }, lag_revisions = 0, lag_millis = 0, forwards_writes }) {
   const hashes = verified_revision ? `last agreed at revision ${count(verified_revision)}, ${time(verified_unix_millis)}` : 'have not been compared yet';
-  const summary = `of ${source.replaceAll(',', ', ')}, ${phase.toLowerCase()}. It accepts no writes.
+  const summary = `of ${source.replaceAll(',', ', ')}, ${phase.toLowerCase()}. It ${forwards_writes ? 'forwards writes to its source' : 'accepts no writes'}.
     The lag is ${plural(Number(lag_revisions), 'revision')} and ${(lag_millis / 1000).toFixed(1)} s. The hashes ${hashes}.`;
   return html`<p id="standby" class="notice"><b>Standby</b> ${summary}</p>`;
 }
