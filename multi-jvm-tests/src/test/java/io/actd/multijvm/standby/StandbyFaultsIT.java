@@ -65,7 +65,9 @@ class StandbyFaultsIT extends StandbyTestBase {
             // The standby no longer has the events of its last revision, and the source has passed that again.
             var beforeCompaction = snapshot(etcd);
             try (var client = etcd.connect()) {
-                client.compact(client.delete("a").getHeader().getRevision());
+                long revision = client.delete("a").getHeader().getRevision();
+                awaitEqualContents(); // a compaction of a revision that the standby lacks would stop it
+                client.compact(revision);
             }
             diverge(link, "no longer has its compaction", () -> {
                 restoreSource(beforeCompaction, " --initial-cluster-token=other");
