@@ -209,6 +209,9 @@ final class Follower extends Role {
         commitTo(Math.min(request.leaderCommit(), lastNew)); // §5.3: never beyond the last new entry
         announcedIndex = Math.max(announcedIndex, Math.min(received.announcedIndex(), lastNew));
         commitAnnounced();
+        // The commit does not depend on these entries. The leader's window stops it, and it asks again at each
+        // heartbeat.
+        if (lastNew < request.leaderCommit() && state.isApplyingBacklog()) return;
         if (appended) {
             state.sendWhenDurable(
                     acceptance(request.from(), lastNew), lastNew); // the leader counts it towards the majority

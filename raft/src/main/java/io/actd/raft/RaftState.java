@@ -18,6 +18,9 @@ final class RaftState {
      */
     private static final long MAX_CATCH_UP_BYTES = 256 << 10;
 
+    /** Enough entries to keep the state machine busy until the leader's next heartbeat. */
+    private static final long MAX_BACKLOG_BYTES = 16 << 20;
+
     private final RaftConfig config;
     private final RandomGenerator random;
     private final RaftLog log;
@@ -149,6 +152,14 @@ final class RaftState {
      */
     boolean acceptsEntries() {
         return !isLogFull() || commitIndex < neededSnapshotIndex();
+    }
+
+    /**
+     * Returns whether the log has so many entries which the store lacks that a member which catches up should get no
+     * more for now. It can write its WAL much faster than it can apply, and would hold the difference in memory.
+     */
+    boolean isApplyingBacklog() {
+        return !storeLost && log.sizeBytes() > Math.min(MAX_BACKLOG_BYTES, config.maxLogBytes() / 2);
     }
 
     /** Returns the highest locally durable index. A leader counts itself towards a majority only up to here. */

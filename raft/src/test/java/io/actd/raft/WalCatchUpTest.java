@@ -103,6 +103,25 @@ class WalCatchUpTest {
     }
 
     @Test
+    void followerReplaysFasterThanItApplies_acknowledgesOnlyAfterTheStoreHasCaughtUp() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(1, 0, 0), maxLogBytes(4 * ENTRY_BYTES));
+        node.receive(node.append(EntryId.ZERO, 100, 1, 1));
+        node.receive(node.append(id(1, 2), 100, 1)).receive(node.append(id(1, 3), 100));
+        assertEquals(List.of(1L, 2L, 3L), node.committed());
+        assertEquals(2, node.lastSent(Message.AppendEntriesResponse.class).matchIndex());
+        node.on(new Event.Compact(new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), 0, 0));
+        node.receive(node.append(id(1, 3), 100));
+        assertEquals(3, node.lastSent(Message.AppendEntriesResponse.class).matchIndex());
+    }
+
+    @Test
+    void followerWithABacklog_acknowledgesEntriesThatTheCommitNeeds() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(1, 0, 0), maxLogBytes(4 * ENTRY_BYTES));
+        node.receive(node.append(EntryId.ZERO, 3, 1, 1, 1, 1));
+        assertEquals(4, node.lastSent(Message.AppendEntriesResponse.class).matchIndex());
+    }
+
+    @Test
     void peerNeedsOldEntries_areReadOnceAndSent() {
         var node = leader(2 * ENTRY_BYTES);
         node.receive(node.ack(3, 1)).receive(new HeartbeatResponse(3, 1, 1, 0, 0));

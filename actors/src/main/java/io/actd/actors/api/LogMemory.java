@@ -11,8 +11,10 @@ public final class LogMemory {
     /** Commands that were accepted from clients and have no response yet. */
     public static final Part PROPOSALS = new Part(Budget.LOG, "proposals", 10, 256);
 
-    /** Entries of the Raft log. The limit applies to those that are kept only for peers. */
-    public static final Part ENTRIES = new Part(Budget.LOG, "entries", 5, 256);
+    /**
+     * Entries of the Raft log. The limit applies to those that are kept only for peers, and the WAL has the older ones.
+     */
+    public static final Part ENTRIES = new Part(Budget.LOG, "entries", 5, 16);
 
     /** Messages to peers that are still in this process. */
     public static final Part UNSENT = new Part(Budget.LOG, "unsent", 5, 128);
