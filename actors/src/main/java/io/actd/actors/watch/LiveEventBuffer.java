@@ -1,9 +1,9 @@
 package io.actd.actors.watch;
 
+import com.google.common.collect.Iterables;
 import io.actd.actors.watch.WatchStream.Delivery;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveEventBuffer {
     private final WatchSettings settings;
-    private final Deque<Iterator<Delivery>> ready = new ArrayDeque<>(1);
+    private final Deque<List<Delivery>> ready = new ArrayDeque<>(1);
+
+    /** The number of deliveries that were removed from the first ready batch. */
+    private int position;
+
     private int heldCount;
     private long heldBytes;
 
@@ -23,14 +27,33 @@ final class LiveEventBuffer {
 
     /** Adds deliveries that are ready to be sent. */
     void add(List<Delivery> deliveries) {
-        ready.add(deliveries.iterator());
+        if (!deliveries.isEmpty()) ready.add(deliveries);
     }
 
-    /** Removes and returns the next delivery that is ready, or returns null if there is none. */
+    /** Returns the number of added batches that still have a delivery. */
+    int readyBatches() {
+        return ready.size();
+    }
+
+    /** Returns the next delivery that is ready, or null if there is none. */
     @Nullable
-    Delivery poll() {
-        while (!ready.isEmpty() && !ready.element().hasNext()) ready.remove();
-        return ready.isEmpty() ? null : ready.element().next();
+    Delivery peek() {
+        return ready.isEmpty() ? null : ready.element().get(position);
+    }
+
+    /** Returns up to this many ready deliveries after the next one. */
+    Iterable<Delivery> following(int maxCount) {
+        var first = ready.element();
+        var all =
+                Iterables.concat(first.subList(position + 1, first.size()), Iterables.concat(Iterables.skip(ready, 1)));
+        return Iterables.limit(all, maxCount);
+    }
+
+    /** Removes the delivery that {@link #peek} has returned. */
+    void remove() {
+        if (++position < ready.element().size()) return;
+        ready.remove();
+        position = 0;
     }
 
     /** Holds a delivery for a watch that is reading history. Returns false if the buffer is full. */

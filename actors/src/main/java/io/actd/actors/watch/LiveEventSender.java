@@ -1,12 +1,21 @@
 package io.actd.actors.watch;
 
+import io.actd.actors.watch.WatchStream.Delivery;
 import io.actd.actors.watch.WatchStream.Loaded;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.protocol.mvcc.Event;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the live deliveries of one stream into responses: it applies the filters of each watch, and adds previous
  * key-values. If those are not cached, it has them read on another thread, and sends nothing else until they arrive.
- * Confined to its stream.
+ * One such read serves the deliveries that have arrived during the last one, so a stream keeps up even if a change of
+ * threads takes long. Confined to its stream.
  */
 final class LiveEventSender {
     /**
@@ -14,10 +23,39 @@ final class LiveEventSender {
      */
     private static final int MAX_SHARED_GROWTH = 3;
 
-    private final StreamContext stream;
+    private static final int MAX_DELIVERIES_PER_READ = 32;
 
-    /** The memory for the {@link Loaded} that the stream waits for; 0 if there is none. */
-    private long loadingBytes;
+    /**
+     * A delivery that lacks the filters of its watch, or its previous key-values.
+     *
+     * @param heapBytes the size with both
+     */
+    private record Selection(Delivery delivery, WatchSpec spec, long heapBytes) {
+        /** Returns the events, which another stream may have read meanwhile. Blocking I/O. */
+        SharedEvents read(MvccStore store) {
+            var shared = shared(delivery, spec);
+            return shared != null ? shared : share(spec.select(delivery.events().list(), delivery.revision(), store));
+        }
+
+        /** Offers the selected events to the other streams. */
+        SharedEvents share(List<Event> selected) {
+            var events = new SharedEvents(selected);
+            if (!spec.isFiltered()
+                    && heapBytes <= MAX_SHARED_GROWTH * delivery.events().sizeBytes()) {
+                delivery.events().withPrevKv = events;
+            }
+            return events;
+        }
+    }
+
+    private final StreamContext stream;
+    private boolean isLoading;
+
+    /** The result of the last read, until its deliveries are sent. */
+    private Map<Delivery, SharedEvents> loaded = Map.of();
+
+    /** The memory for that result. */
+    private long loadedBytes;
 
     LiveEventSender(StreamContext stream) {
         this.stream = stream;
@@ -25,73 +63,112 @@ final class LiveEventSender {
 
     /** Returns whether previous key-values are being read. No other response may be queued meanwhile. */
     boolean isLoading() {
-        return loadingBytes > 0;
+        return isLoading;
     }
 
     /** Handles all deliveries that are ready, unless one of them has to wait for the store. */
     void sendReady() {
-        while (!isLoading()) {
-            var delivery = stream.watchers().liveEvents.poll();
-            if (delivery == null) return;
+        if (isLoading) return;
+        var buffer = stream.watchers().liveEvents;
+        for (var delivery = buffer.peek(); delivery != null; delivery = buffer.peek()) {
             var watch = stream.watchers().withRegistration(delivery.number());
-            if (watch == null) continue; // an unsynced watch will find these events in the history
-            if (watch.state != Watcher.State.HOLDING) {
-                send(watch, delivery.revision(), delivery.events());
-            } else if (!stream.watchers().liveEvents.hold(watch, delivery)) {
-                stream.watchers().fallBehind(watch, watch.next);
-            }
+            // Without a registration, the watch is unsynced and will find these events in the history.
+            if (watch != null) sendOrHold(watch, delivery);
+            if (isLoading) return;
+            buffer.remove();
+        }
+        releaseMemory();
+    }
+
+    private void sendOrHold(Watcher watch, Delivery delivery) {
+        if (watch.state != Watcher.State.HOLDING) {
+            send(watch, delivery);
+        } else if (!stream.watchers().liveEvents.hold(watch, delivery)) {
+            stream.watchers().fallBehind(watch, watch.next);
         }
     }
 
-    private void send(Watcher watch, long revision, SharedEvents events) {
+    private void send(Watcher watch, Delivery delivery) {
+        long revision = delivery.revision();
         if (revision < watch.next) return;
         if (!stream.outgoing().hasCapacity()) {
             stream.watchers().fallBehind(watch, revision);
             return;
         }
         var spec = watch.spec;
-        var store = stream.source().store().get();
-        var shared = spec.isFiltered() ? null : spec.prevKv() ? events.withPrevKv : events;
-        long heapBytes = shared != null ? shared.heapBytes() : spec.heapBytes(events.list(), revision, store);
+        var events = loaded.isEmpty() ? shared(delivery, spec) : loaded.getOrDefault(delivery, shared(delivery, spec));
+        long heapBytes = events != null ? events.heapBytes() : heapBytes(delivery, spec);
         if (heapBytes
                 > stream.settings().responseShare(stream.settings().response().inMemoryBytes(), spec.fragment())) {
             stream.watchers().awaitLargeRevision(watch, revision);
             return;
         }
+        if (events == null) {
+            var selection = new Selection(delivery, spec, heapBytes);
+            var selected = spec.selectCached(
+                    delivery.events().list(), revision, stream.source().store().get());
+            if (selected == null) {
+                load(selection);
+                return;
+            }
+            events = selection.share(selected);
+        }
         watch.next = revision + 1;
-        if (shared != null) {
-            stream.outgoing().addEvents(watch, revision, shared);
-            return;
-        }
-        var selected = spec.selectCached(events.list(), revision, store);
-        if (selected == null) {
-            load(watch, revision, events, heapBytes);
-            return;
-        }
-        var own = new SharedEvents(selected);
-        if (!spec.isFiltered() && heapBytes <= MAX_SHARED_GROWTH * events.sizeBytes()) events.withPrevKv = own;
-        stream.outgoing().addEvents(watch, revision, own);
+        stream.outgoing().addEvents(watch, revision, events);
     }
 
-    private void load(Watcher watch, long revision, SharedEvents events, long heapBytes) {
-        loadingBytes = heapBytes;
-        stream.settings().budget().acquire(heapBytes);
-        var read = CompletableFuture.supplyAsync(
-                () -> stream.source().read(store -> watch.spec.select(events.list(), revision, store)),
-                stream.source().blocking());
-        stream.actor().pipeToSelf(read, (selected, failure) -> new Loaded(watch, revision, selected, failure));
+    /** Returns the events for this watch if they exist already. */
+    private static @Nullable SharedEvents shared(Delivery delivery, WatchSpec spec) {
+        if (spec.isFiltered()) return null;
+        return spec.prevKv() ? delivery.events().withPrevKv : delivery.events();
     }
 
-    void onLoaded(Loaded loaded) {
+    private long heapBytes(Delivery delivery, WatchSpec spec) {
+        return spec.heapBytes(
+                delivery.events().list(),
+                delivery.revision(),
+                stream.source().store().get());
+    }
+
+    /** Reads the previous key-values of the first ready delivery, and of as many others as fill half of the queue. */
+    private void load(Selection first) {
         releaseMemory();
-        if (loaded.events() == null) {
-            throw new IllegalStateException("previous key-values could not be read", loaded.failure());
+        long maxBytes = stream.settings().fairShare(stream.settings().queue().bytes()) / 2;
+        var selections = new ArrayList<>(List.of(first));
+        loadedBytes = first.heapBytes();
+        for (var delivery : stream.watchers().liveEvents.following(MAX_DELIVERIES_PER_READ - 1)) {
+            var watch = stream.watchers().withRegistration(delivery.number());
+            if (watch == null || watch.state == Watcher.State.HOLDING || !watch.spec.prevKv()) continue;
+            long heapBytes = heapBytes(delivery, watch.spec);
+            if (loadedBytes + heapBytes > maxBytes) break;
+            loadedBytes += heapBytes;
+            selections.add(new Selection(delivery, watch.spec, heapBytes));
         }
-        stream.outgoing().addEvents(loaded.watch(), loaded.revision(), new SharedEvents(loaded.events()));
+        stream.settings().budget().acquire(loadedBytes);
+        isLoading = true;
+        var source = stream.source();
+        var read =
+                CompletableFuture.supplyAsync(() -> source.read(store -> read(selections, store)), source.blocking());
+        stream.actor().pipeToSelf(read, Loaded::new);
+    }
+
+    private static Map<Delivery, SharedEvents> read(List<Selection> selections, MvccStore store) {
+        var events = new HashMap<Delivery, SharedEvents>();
+        for (var selection : selections) events.put(selection.delivery(), selection.read(store));
+        return events;
+    }
+
+    void onLoaded(Loaded result) {
+        if (result.events() == null) {
+            throw new IllegalStateException("previous key-values could not be read", result.failure());
+        }
+        isLoading = false;
+        loaded = result.events();
     }
 
     void releaseMemory() {
-        stream.settings().budget().release(loadingBytes);
-        loadingBytes = 0;
+        if (loadedBytes > 0) stream.settings().budget().release(loadedBytes);
+        loadedBytes = 0;
+        loaded = Map.of();
     }
 }

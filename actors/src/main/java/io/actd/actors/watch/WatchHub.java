@@ -134,8 +134,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         this.settings = settings;
         this.activity = activity;
         var self = context.getSelf();
-        this.batcher =
-                new DeliveryBatcher(delay -> source.clock().schedule(delay, () -> self.tell(new DeliveriesDue())));
+        this.batcher = new DeliveryBatcher(source.clock(), () -> self.tell(new DeliveriesDue()));
     }
 
     @Override
@@ -284,6 +283,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         subscriber.client.busy.add(subscriber);
         long bytes = subscriber.deliveryBytes();
         subscriber.unhandledMessages++;
+        batcher.addUnhandled(1);
         subscriber.unhandledBytes += bytes;
         subscriber.stream.tell(new WatchStream.Live(subscriber.takeDeliveries(), bytes));
     }
@@ -366,6 +366,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         var subscriber = subscribers.get(handled.stream());
         if (subscriber == null) return;
         subscriber.unhandledMessages--;
+        batcher.addUnhandled(-1);
         subscriber.unhandledBytes -= handled.live().bytes();
         synced.release(subscriber, handled.live().deliveries());
         if (subscriber.unhandledMessages == 0) subscriber.client.busy.remove(subscriber);
@@ -386,6 +387,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         var subscriber = subscribers.remove(stream);
         if (subscriber == null) return;
         synced.remove(subscriber);
+        batcher.addUnhandled(-subscriber.unhandledMessages);
         progressRequests.remove(stream);
         subscriber.client.remove(subscriber);
         if (subscriber.client.all.isEmpty()) clients.remove(subscriber.sink.client());

@@ -7,11 +7,11 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.mvcc.Event;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
@@ -107,11 +107,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             @Nullable DeferredWatchResponse response,
             @Nullable Throwable failure) implements ReadResult {}
 
-    /** The events of a delivery with their previous key-values, which were not cached. */
+    /** The events of deliveries with their previous key-values, which were not cached. */
     record Loaded(
-            Watcher watch,
-            long revision,
-            @Nullable List<Event> events,
+            @Nullable Map<Delivery, SharedEvents> events,
             @Nullable Throwable failure) implements ReadResult {}
 
     /** The timer (spec W-21). */
@@ -137,8 +135,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
      */
     private @Nullable Request current;
 
-    /** The hub's message whose deliveries are being sent. */
-    private @Nullable Live unacknowledged;
+    /** The hub's messages whose deliveries are being sent. */
+    private final Deque<Live> unacknowledged = new ArrayDeque<>(1);
 
     private @Nullable Future<?> historyRead;
 
@@ -166,8 +164,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     @Override
     public Behavior<Command> onMessage(Command message) {
-        if (live.isLoading()
-                && !(message instanceof Loaded || message instanceof Delivered || message instanceof Closed)) {
+        if (live.isLoading() && mustWaitForLoad(message)) {
             stash.add(message);
             return this;
         }
@@ -176,6 +173,12 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             makeProgress();
         }
         return this;
+    }
+
+    /** Live events only queue behind those that are being loaded, so they overtake nothing unless others wait. */
+    private boolean mustWaitForLoad(Command message) {
+        if (message instanceof Live) return !stash.isEmpty();
+        return !(message instanceof Loaded || message instanceof Delivered || message instanceof Closed);
     }
 
     /** Handles one message, and returns false if the stream has ended. */
@@ -227,9 +230,10 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         live.sendReady();
         if (!live.isLoading()) progress.sendPending();
         outgoing.flush();
+        while (unacknowledged.size() > watchers.liveEvents.readyBatches()) {
+            hub.tell(new WatchHub.Handled(getContext().getSelf(), unacknowledged.remove()));
+        }
         if (live.isLoading()) return;
-        if (unacknowledged != null) hub.tell(new WatchHub.Handled(getContext().getSelf(), unacknowledged));
-        unacknowledged = null;
         largeRevisions.advance();
         while (current == null && !requests.isEmpty() && outgoing.hasCapacity() && !progress.isDraining()) {
             onRequest(requests.remove());
@@ -314,7 +318,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private void onLive(Live events) {
         watchers.liveEvents.add(events.deliveries());
-        unacknowledged = events;
+        unacknowledged.add(events);
     }
 
     private void onPublishedUpTo(PublishedUpTo published) {

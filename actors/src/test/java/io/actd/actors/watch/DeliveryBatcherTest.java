@@ -12,15 +12,33 @@ import org.junit.jupiter.api.Test;
 
 class DeliveryBatcherTest {
     private final ManualClock clock = new ManualClock();
-    private final WatchFixture fixture = new WatchFixture(WatchFixture.SETTINGS, Runnable::run, clock);
+    private final ManualExecutor disk = new ManualExecutor();
+    private final WatchFixture fixture = new WatchFixture(WatchFixture.SETTINGS, disk, clock);
     private final List<WatchClient> streams =
             Stream.generate(fixture::open).limit(DeliveryBatcher.MIN_STREAMS).toList();
     private final WatchClient other = fixture.open();
 
     @BeforeEach
-    void startDelay() {
+    void createWatches() {
         streams.forEach(stream -> stream.created(WatchClient.watch("k")));
         other.created(WatchClient.watch("other"));
+    }
+
+    /** Keeps a stream working for a whole interval. The next revision then starts a delay. */
+    private void causeShortage() {
+        var slow = fixture.open();
+        fixture.put("slow", WatchFixture.UNCACHED_VALUE);
+        slow.created(WatchClient.watch("slow").setPrevKv(true));
+        fixture.put("slow", "w");
+        var read = disk.take();
+        clock.advance(DeliveryBatcher.INTERVAL);
+        read.run();
+        slow.next();
+        slow.expectNothing();
+    }
+
+    private void startDelay() {
+        causeShortage();
         allExpect(put());
     }
 
@@ -46,7 +64,20 @@ class DeliveryBatcherTest {
     }
 
     @Test
+    void enoughCpuTime_nothingIsDelayed() {
+        for (int i = 0; i < 20; i++) allExpect(put());
+    }
+
+    @Test
+    void shortageHasEnded_nothingIsDelayed() {
+        causeShortage();
+        clock.advance(DeliveryBatcher.SHORTAGE_DURATION);
+        for (int i = 0; i < 20; i++) allExpect(put());
+    }
+
+    @Test
     void frequentWritesToManyStreams_areSentAfterTheDelay() {
+        startDelay();
         var events = List.of(put(), put());
         streams.forEach(WatchClient::expectNothing);
         endDelay();
@@ -55,6 +86,7 @@ class DeliveryBatcherTest {
 
     @Test
     void progressRequest_followsTheDelayedEvents() {
+        startDelay();
         var event = put();
         streams.getFirst().requestProgress();
         streams.getFirst().expect(0, event);
@@ -64,6 +96,7 @@ class DeliveryBatcherTest {
 
     @Test
     void writerWaitsForItsWatchers_isNotDelayedAgain() {
+        startDelay();
         var event = put();
         endDelay();
         allExpect(event);

@@ -15,6 +15,7 @@ import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +75,31 @@ class WatchEventsTest {
         var late = fixture.open();
         late.created(watch("k").setPrevKv(true).setStartRevision(1));
         assertEquals(List.of("", "a", "b", ""), previousValues(late.eventsUpTo(5)));
+    }
+
+    @Test
+    void eventsArriveWhilePreviousValuesAreRead_shareTheNextRead() {
+        var disk = new ManualExecutor();
+        try (var slow = new WatchFixture(WatchFixture.SETTINGS, disk)) {
+            var reader = slow.open();
+            var other = slow.open();
+            var values = Stream.of("a", "b", "c", "d")
+                    .map(WatchFixture.UNCACHED_VALUE::concat)
+                    .toList();
+            slow.put("k", values.get(0));
+            reader.created(watch("k").setPrevKv(true));
+            other.created(watch("other"));
+            slow.put("k", values.get(1));
+            var firstRead = disk.take();
+            slow.put("k", values.get(2));
+            slow.put("k", values.get(3));
+            long last = slow.delete("k");
+            other.eventsUpTo(slow.put("other", ""));
+
+            firstRead.run();
+            disk.runOne();
+            assertEquals(values, previousValues(reader.eventsUpTo(last)));
+        }
     }
 
     @Test

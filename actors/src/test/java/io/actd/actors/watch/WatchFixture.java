@@ -42,6 +42,9 @@ final class WatchFixture implements AutoCloseable {
     static final Duration PROGRESS = Duration.ofSeconds(10);
     static final WatchSettings SETTINGS = settings(1 << 30, 2 << 20, Integer.MAX_VALUE);
 
+    /** So large that a stream has it read on another thread, as if it were not in the cache. */
+    static final String UNCACHED_VALUE = "v".repeat(40_000);
+
     /** The usual settings with other limits on memory. */
     static WatchSettings settings(long heapBytes, int fragmentBytes, long maxResponseBytes) {
         var usual = WatchSettings.of(PROGRESS, 0, MemoryBudgets.ofHeap(heapBytes));

@@ -173,6 +173,8 @@ public final class HistoryReader implements AutoCloseable {
 
     private List<Event> withPrevious(List<Event> events, ReadTxn records) {
         var selection = new RangeSelection();
+        // A replaced value would displace a current one. Streams share the previous values of puts in another way.
+        selection.fillsCache = events.stream().anyMatch(event -> event.getType() == Event.EventType.DELETE);
         var found = new boolean[events.size()];
         for (int i = 0; i < found.length; i++) found[i] = selectPrevious(events.get(i), selection);
         var previous = records.fetch(selection).iterator();
