@@ -17,6 +17,9 @@ public interface ResponseFormat extends SharedEvents.Encoder {
     /** Returns whether clients expect each message of a stream in an HTTP/1.1 chunk or a WebSocket frame of its own. */
     boolean needsChunkPerMessage();
 
+    /** Returns whether encoding a key or a value costs no more than copying it. */
+    boolean isBinary();
+
     /** Encodes a message of a stream that is in memory, in one part or several. */
     List<Encoding> message(ResponseBody message);
 

@@ -18,7 +18,7 @@ import org.apache.pekko.stream.javadsl.Source;
  */
 public final class ResponseWriter {
     /** A buffer ends with the part that makes it this large. */
-    private static final int BUFFER_BYTES = 64 << 10;
+    public static final int BUFFER_BYTES = 64 << 10;
 
     private final ResponseSink sink;
     private final ResponseFormat format;

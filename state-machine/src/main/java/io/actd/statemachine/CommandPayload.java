@@ -3,6 +3,7 @@ package io.actd.statemachine;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.actd.protocol.Feature;
+import io.actd.protocol.RequestParser;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.InternalRaftRequest.CommandCase;
 import io.actd.protocol.api.LeaseGrantRequest;
@@ -26,7 +27,8 @@ public final class CommandPayload implements Payload {
      * A txn may nest as deep as its op limit allows, with two messages per level and one more around it. Every member
      * must be able to parse what one member accepted from a client.
      */
-    private static final int RECURSION_LIMIT = 1000;
+    private static final RequestParser<InternalRaftRequest> PARSER =
+            new RequestParser<>(InternalRaftRequest.parser(), /* recursionLimit= */ 1000);
 
     /** The approximate heap of a small command's objects. */
     private static final int OBJECTS_BYTES = 512;
@@ -162,9 +164,7 @@ public final class CommandPayload implements Payload {
 
     private static InternalRaftRequest parse(Payload payload) {
         try {
-            var in = CodedInputStream.newInstance(payload.bytes());
-            in.setRecursionLimit(RECURSION_LIMIT);
-            return InternalRaftRequest.parseFrom(in);
+            return PARSER.parse(payload.bytes(), 0);
         } catch (IOException e) {
             throw unreadable(payload, e);
         }

@@ -35,6 +35,11 @@ enum JsonLines implements ResponseFormat {
     }
 
     @Override
+    public boolean isBinary() {
+        return false;
+    }
+
+    @Override
     public List<Encoding> message(ResponseBody message) {
         return ResponseWriter.split(JsonWriter.result(message.message()));
     }

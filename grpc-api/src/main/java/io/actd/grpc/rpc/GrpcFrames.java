@@ -29,6 +29,11 @@ enum GrpcFrames implements ResponseFormat {
     }
 
     @Override
+    public boolean isBinary() {
+        return true;
+    }
+
+    @Override
     public List<Encoding> message(ResponseBody message) {
         return List.of(prefix(message.sizeBytes()), message.encoding());
     }

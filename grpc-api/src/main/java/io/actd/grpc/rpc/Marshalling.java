@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.NestedMessageCounter;
+import io.actd.protocol.RequestParser;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
@@ -47,7 +48,7 @@ final class Marshalling {
     @SuppressWarnings("deprecation") // the type that pekko-grpc 1.1 asks for
     static final Function<ActorSystem, Function<Throwable, Trailers>> ERRORS = system -> Marshalling::trailers;
 
-    private static final int MAX_COPIED_BYTES = 16 << 10;
+    private static final int MAX_COPIED_BYTES = 8 << 10;
 
     private final Materializer materializer;
     private final GrpcProtocolReader reader;
@@ -138,7 +139,6 @@ final class Marshalling {
             this.parser = parser;
         }
 
-        /** Parses a request. Copies every field, so that a single key does not keep the memory of a whole request. */
         @Override
         public Q deserialize(ByteString data) {
             return parse(data.toArrayUnsafe(), 0);
@@ -152,11 +152,7 @@ final class Marshalling {
                             parser.parseFrom(new byte[0]).getDescriptorForType(),
                             CodedInputStream.newInstance(bytes, offset, length));
                 }
-                var in = CodedInputStream.newInstance(bytes, offset, length);
-                in.setRecursionLimit(RECURSION_LIMIT);
-                var message = parser.parseFrom(in);
-                in.checkLastTagWas(0);
-                return message;
+                return new RequestParser<>(parser, RECURSION_LIMIT).parse(bytes, offset);
             } catch (IOException e) {
                 throw new RpcException(GrpcStatus.internal("grpc: error unmarshalling request: " + e.getMessage()));
             }

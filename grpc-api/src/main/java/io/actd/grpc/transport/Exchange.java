@@ -140,6 +140,10 @@ abstract class Exchange {
         return admission != null && admission.isUnary();
     }
 
+    final boolean isUnaryGrpc() {
+        return admission != null && admission.isUnary() && admission.head.isGrpc();
+    }
+
     /**
      * Begins the admission of a request. Returns false if the port does not serve it yet, or if there is no memory for
      * the metadata.

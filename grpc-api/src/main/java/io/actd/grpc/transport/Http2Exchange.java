@@ -82,6 +82,7 @@ final class Http2Exchange extends Exchange {
 
     void receive(ByteBuf data, boolean last) {
         boolean first = isNew() && body.receivedBytes() < FrameValidator.PREFIX_BYTES;
+        if (first && isUnaryGrpc()) body.expectMessage(data);
         if (!body.add(data, last)) {
             connection.reportExceeded(Limit.MEMORY);
             if (isNew()) fail(RpcException.noMemory());

@@ -29,6 +29,9 @@ final class RequestBody {
     /** The array for a whole body is allocated once this fraction has arrived, so that a mere length costs nothing. */
     private static final int GROWTH = 16;
 
+    /** A gRPC message is collected even before its admission if its first frame has this fraction of it. */
+    private static final int EARLY_GROWTH = 4;
+
     private static final byte[] EMPTY = {};
 
     private final Exchange exchange;
@@ -41,6 +44,9 @@ final class RequestBody {
 
     private byte[] collected = EMPTY;
     private int collectedBytes;
+    /** Whether the memory of an admitted request covers {@link #collected}. */
+    private boolean admitted;
+
     private @Nullable Throwable failure;
     private boolean complete;
     private boolean discarding;
@@ -68,6 +74,7 @@ final class RequestBody {
 
     /** Returns the size of the first gRPC frame, or -1 if its prefix is incomplete. */
     long firstFrameBytes() {
+        if (wholeBytes >= 0) return wholeBytes;
         return unreadBytes() < FrameValidator.PREFIX_BYTES
                 ? -1
                 : FrameValidator.PREFIX_BYTES + FrameValidator.declaredLength(unread.bytes());
@@ -75,14 +82,29 @@ final class RequestBody {
 
     /** Accounts for a complete body that has to wait. False if there is no memory. */
     boolean tryReserve() {
-        return unread.tryReserve(0);
+        return unread.tryReserve(admitted ? 0 : collected.length);
+    }
+
+    /**
+     * Prepares one array for the gRPC message with which these bytes begin, if it has only a few frames. They usually
+     * arrive together, and would otherwise be copied once more when the request is admitted.
+     */
+    void expectMessage(ByteBuf first) {
+        if (receivedBytes() > 0 || discarding || first.readableBytes() < FrameValidator.PREFIX_BYTES) return;
+        long bytes = FrameValidator.PREFIX_BYTES + first.getUnsignedInt(first.readerIndex() + 1);
+        boolean isWorthIt = bytes > first.readableBytes() && bytes <= (long) EARLY_GROWTH * first.readableBytes();
+        if (isWorthIt && connection.tryAcquireSpare(exchange.memory(), (int) bytes)) {
+            exchange.memory().release(bytes); // add() charges the array
+            wholeBytes = (int) bytes;
+        }
     }
 
     /** Collects the body in one array from now on. The caller has reserved the memory for it. */
     void collectWhole(int bytes) {
+        admitted = true;
         wholeBytes = bytes;
         collect(Unpooled.wrappedBuffer(
-                unread.take(Math.min(bytes, unreadBytes())).toArrayUnsafe()));
+                unread.take(Math.min(bytes - collectedBytes, unreadBytes())).toArrayUnsafe()));
         unread.tryReserve(0);
     }
 
@@ -133,10 +155,10 @@ final class RequestBody {
         int length = bytes.readableBytes();
         if (discarding) {
             exchange.onConsumed(length);
-        } else if (length > 0) {
-            unread.add(ByteString.fromArrayUnsafe(ByteBufUtil.getBytes(bytes)));
+        } else if (length > 0 || (wholeBytes >= 0 && !admitted)) {
+            if (length > 0) unread.add(ByteString.fromArrayUnsafe(ByteBufUtil.getBytes(bytes)));
             // The handler takes a complete body at once, unless it reads it as a stream.
-            if (!(last && exchange.isNew()) && !unread.tryReserve(0)) return false;
+            if (!(last && exchange.isNew()) && !tryReserve()) return false;
         }
         complete = last;
         deliver();

@@ -102,7 +102,8 @@ public final class WriteTxn {
         if (kv.getVersion() == 1) addedKeys++;
         var record = kv.toByteArray();
         store.cache.put(main, sub, record);
-        add(RevisionKeys.put(main, sub), record, Event.EventType.PUT, kv);
+        // The event shares the record's array. The given value may be a small part of a large command.
+        add(RevisionKeys.put(main, sub), record, Event.EventType.PUT, KeyValueDecoder.parse(record));
         return kv;
     }
 

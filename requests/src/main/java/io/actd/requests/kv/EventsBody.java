@@ -11,9 +11,12 @@ import java.util.List;
 
 /**
  * A watch response whose events are in memory. Only its head is encoded for this stream; all streams share the events'
- * encoding.
+ * encoding, unless that would only be another copy of their values.
  */
 record EventsBody(OutgoingResponse.InMemory response) implements ResponseBody {
+    /** An event of this size takes little longer to encode than to copy. */
+    private static final int LARGE_EVENT_BYTES = 4 << 10;
+
     @Override
     public Message message() {
         return response.readAll();
@@ -26,7 +29,11 @@ record EventsBody(OutgoingResponse.InMemory response) implements ResponseBody {
 
     @Override
     public List<Encoding> encode(ResponseFormat format) {
-        if (response.events().list().isEmpty()) return format.message(this);
+        int events = response.events().list().size();
+        boolean fitsBuffer = sizeBytes() <= ResponseWriter.BUFFER_BYTES;
+        if (events == 0 || (format.isBinary() && fitsBuffer && sizeBytes() / events >= LARGE_EVENT_BYTES)) {
+            return format.message(this);
+        }
         var parts = new ArrayList<Encoding>(3);
         parts.add(Encoding.of(format.begin(response.head(), sizeBytes())));
         parts.addAll(ResponseWriter.split(response.events().encode(format)));
