@@ -57,8 +57,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--seconds",
             description = "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle, 30"
-                    + " for cluster, 60 for ordinary and 25 for puts), or of the load of --large (default:"
-                    + " 1800)")
+                    + " for cluster, 60 for ordinary and 25 for puts)")
     private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(
@@ -126,8 +125,8 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--servers",
             split = ",",
-            description = "with --failures, --fairness, --sizes or --large: which of actd, etcd and baseline"
-                    + " to run (default: actd, and except with --large the other one)")
+            description = "with --failures, --fairness or --sizes: which of actd, etcd and baseline"
+ + " to run (default: actd and the other one)")
     private List<String> servers = List.of();
 
     @Option(
@@ -154,15 +153,16 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--memory",
             paramLabel = "MINUTES",
-            description = "instead run three members of actd and a standby in cgroups under the load of --large"
-                    + " (needs root); fails if a request fails, the leader changes, or memory, disk space, files or"
-                    + " threads still grow at the end. Warm-up takes up to an hour, so use 120")
+            description = "instead run three members of actd and a standby in cgroups under the requests of a"
+ + " Kubernetes API server (needs root); fails if a request fails, the leader changes, or memory,"
+ + " disk space, files or threads still grow at the end. Warm-up takes up to an hour,"
+ + " so use 120")
     private Optional<Integer> memoryMinutes = Optional.empty();
 
     @Option(
             names = "--limit-mib",
-            description = "the limit of each cgroup (default: with --memory 384, with --large 2048)")
-    private Optional<Integer> limitMib = Optional.empty();
+            description = "with --memory: the limit of each cgroup (default: ${DEFAULT-VALUE})")
+    private int limitMib = 384;
 
     @Option(
             names = "--sizes",
@@ -172,22 +172,12 @@ public final class Bench implements Callable<Integer> {
                     + " and add the results to docs/operations/sizing.md. --only selects rows")
     private List<StoreSize> sizes = List.of();
 
-    @Option(
-            names = "--large",
-            arity = "0..1",
-            fallbackValue = "5000000x4096",
-            paramLabel = "KEYSxBYTES",
-            description = "instead run one member with a large store (default: ${FALLBACK-VALUE}) in a"
-                    + " cgroup under load (needs root), with a kill, a new member, a snapshot and a"
-                    + " restore; fails if a hash differs or a request fails")
-    private Optional<StoreSize> large = Optional.empty();
-
-    @Option(names = "--rate", description = "with --large or --memory: updates per second (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rate", description = "with --memory: updates per second (default: ${DEFAULT-VALUE})")
     private int rate = 200;
 
     @Option(
             names = "--compaction-seconds",
-            description = "with --large or --memory: the time between two compactions (default: ${DEFAULT-VALUE})")
+            description = "with --memory: the time between two compactions (default: ${DEFAULT-VALUE})")
     private int compactionSeconds = 300;
 
     @Option(names = "--dir", description = "where the members' data and logs are kept (default: ${DEFAULT-VALUE})")
@@ -216,7 +206,6 @@ public final class Bench implements Callable<Integer> {
         }
         var workDir = Files.createTempDirectory(directory.toAbsolutePath(), "actd-bench");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(workDir)));
-        if (large.isPresent()) return runLarge(large.get(), workDir) ? 0 : 1;
         if (failures) return measureFailures(known.stream().filter(this::runs).toList(), workDir) ? 0 : 1;
         if (!sizes.isEmpty()) {
             measureSizes(workDir);
@@ -224,7 +213,7 @@ public final class Bench implements Callable<Integer> {
         }
         if (memoryMinutes.isPresent()) {
             var benchmark = new MemoryBenchmark(
-                    memoryMinutes.get(), limitMib.orElse(384), rate, Duration.ofSeconds(compactionSeconds), out);
+                    memoryMinutes.get(), limitMib, rate, Duration.ofSeconds(compactionSeconds), out);
             return benchmark.run(actd, flags, workDir) ? 0 : 1;
         }
         ServerUnderTest.Starter startActd =
@@ -312,20 +301,6 @@ public final class Bench implements Callable<Integer> {
 
     private List<String> flags(String server) {
         return server.equals("actd") ? flags : List.of();
-    }
-
-    private boolean runLarge(StoreSize size, Path workDir) throws IOException {
-        var server = runs("actd") ? "actd" : other();
-        var settings = new LargeRun.Settings(
-                server,
-                launcher(server),
-                flags(server),
-                size,
-                Duration.ofSeconds(secondsOption.orElse(1800)),
-                Duration.ofSeconds(compactionSeconds),
-                rate,
-                limitMib.orElse(2048));
-        return new LargeRun(settings, workDir, out).run();
     }
 
     /** Returns whether all selected faults were measured. */

@@ -26,9 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
@@ -45,25 +42,20 @@ final class KubernetesLoad implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
     private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
 
-    /** Whoever holds this lock keeps the compacted revision as it is. */
-    final Lock compaction = new ReentrantLock(true);
-
     private final int port;
     private final Pods pods;
     private final Latencies latencies;
     private final Consumer<String> onViolation;
     private final List<Thread> threads = new ArrayList<>();
-    private final AtomicLong excusedFailures = new AtomicLong();
+    private final ManagedChannel channel;
 
-    private volatile ManagedChannel channel;
-    private volatile boolean memberIsDown;
     private volatile boolean stopped;
 
     /** The newest revision that the watch has delivered. */
     private volatile long watchedRevision;
 
     private interface Task {
-        void run(ManagedChannel connection) throws InterruptedException, StatusException;
+        void run() throws InterruptedException, StatusException;
     }
 
     /** @param onViolation receives each wrong response and each failed request, on any thread */
@@ -76,45 +68,25 @@ final class KubernetesLoad implements AutoCloseable {
     }
 
     void start(int updatesPerSecond, Duration compactionInterval) {
-        watchedRevision = revision();
+        watchedRevision = ServerUnderTest.revision(port);
         repeat("watch", RateLimiter.create(2), this::watch);
         var updates = RateLimiter.create(updatesPerSecond);
         for (int i = 0; i < WRITERS; i++) {
             int writer = i;
-            repeat("get or update", updates, connection -> {
-                get(connection, anyPod(writer));
-                update(connection, anyPod(writer));
+            repeat("get or update", updates, () -> {
+                get(anyPod(writer));
+                update(anyPod(writer));
             });
         }
         repeat("event", RateLimiter.create(updatesPerSecond / 20.0), this::createEvent);
         var pages = RateLimiter.create(updatesPerSecond / 100.0);
-        repeat("list", pages, connection -> list(connection, pages));
+        repeat("list", pages, () -> list(pages));
         threads.add(Thread.ofPlatform().daemon().start(() -> compactEvery(compactionInterval)));
-    }
-
-    /** The member's current revision. */
-    long revision() {
-        return ServerUnderTest.revision(port);
-    }
-
-    /** Excuses the requests that fail while the member is killed and started again. */
-    void whileMemberIsDown(Runnable restart) {
-        memberIsDown = true;
-        restart.run();
-        var old = channel;
-        channel = ServerUnderTest.channel(port); // The old one may wait for minutes before it connects again.
-        memberIsDown = false;
-        old.shutdownNow();
-    }
-
-    /** The number of requests that have failed {@link #whileMemberIsDown}. */
-    long excusedFailures() {
-        return excusedFailures.get();
     }
 
     /** Waits until the watch has delivered everything that was written so far. */
     void awaitWatch() {
-        long revision = revision();
+        long revision = ServerUnderTest.revision(port);
         Polling.await("the watch reaches revision " + revision, REQUEST_TIMEOUT, () -> Optional.of(watchedRevision)
                 .filter(watched -> watched >= revision));
     }
@@ -129,14 +101,12 @@ final class KubernetesLoad implements AutoCloseable {
     }
 
     private void attempt(String name, Task task) {
-        var connection = channel;
         try {
-            task.run(connection);
+            task.run();
         } catch (InterruptedException | StatusException | RuntimeException e) {
             if (stopped) return;
             boolean isStatus = e instanceof StatusException || e instanceof StatusRuntimeException;
-            if (isStatus && (memberIsDown || !connection.equals(channel))) excusedFailures.incrementAndGet();
-            else onViolation.accept(name + " failed: " + (isStatus ? e.getMessage() : e));
+            onViolation.accept(name + " failed: " + (isStatus ? e.getMessage() : e));
         }
     }
 
@@ -146,12 +116,12 @@ final class KubernetesLoad implements AutoCloseable {
                 + WRITERS * ThreadLocalRandom.current().nextInt(pods.size().keys() / WRITERS);
     }
 
-    private void get(ManagedChannel connection, int pod) {
+    private void get(int pod) {
         var request = RangeRequest.newBuilder().setKey(pods.key(pod)).build();
-        checkRevision(pod, call("get", connection, KVGrpc.getRangeMethod(), request));
+        checkRevision(pod, call("get", KVGrpc.getRangeMethod(), request));
     }
 
-    private void update(ManagedChannel connection, int pod) {
+    private void update(int pod) {
         var key = pods.key(pod);
         long revision = Math.abs(pods.revision(pod));
         var txn = TxnRequest.newBuilder();
@@ -159,7 +129,7 @@ final class KubernetesLoad implements AutoCloseable {
         txn.addSuccessBuilder().setRequestPut(pods.put(key));
         txn.addFailureBuilder().getRequestRangeBuilder().setKey(key);
         try {
-            var response = call("update", connection, KVGrpc.getTxnMethod(), txn.build());
+            var response = call("update", KVGrpc.getTxnMethod(), txn.build());
             if (response.getSucceeded()) {
                 pods.setRevision(pod, response.getHeader().getRevision());
             } else {
@@ -182,23 +152,22 @@ final class KubernetesLoad implements AutoCloseable {
         pods.setRevision(pod, actual);
     }
 
-    private void createEvent(ManagedChannel connection) {
+    private void createEvent() {
         var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
-        long lease = call("event", connection, LeaseGrpc.getLeaseGrantMethod(), grant)
-                .getID();
+        long lease = call("event", LeaseGrpc.getLeaseGrantMethod(), grant).getID();
         var put = pods.put(ByteString.copyFromUtf8("/registry/events/" + Long.toHexString(lease)));
-        call("event", connection, KVGrpc.getPutMethod(), put.setLease(lease).build());
+        call("event", KVGrpc.getPutMethod(), put.setLease(lease).build());
     }
 
     /** Reads one namespace in pages, all at the revision of the first. */
-    private void list(ManagedChannel connection, RateLimiter pages) {
+    private void list(RateLimiter pages) {
         int namespace = ThreadLocalRandom.current().nextInt(pods.size().keys() / pods.perNamespace());
         int end = (namespace + 1) * pods.perNamespace();
         long revision = 0;
         for (int first = end - pods.perNamespace(); first < end; first += Pods.PAGE_KEYS) {
             if (revision != 0) pages.acquire();
             var request = pods.range(first, end).setLimit(Pods.PAGE_KEYS).setRevision(revision);
-            var page = call("page", connection, KVGrpc.getRangeMethod(), request.build());
+            var page = call("page", KVGrpc.getRangeMethod(), request.build());
             if (revision == 0) revision = page.getHeader().getRevision();
             long complete = page.getKvsList().stream()
                     .filter(pod -> pod.getValue().size() == pods.size().valueBytes())
@@ -210,8 +179,8 @@ final class KubernetesLoad implements AutoCloseable {
     }
 
     /** Watches all keys, so that every revision must have an event. */
-    private void watch(ManagedChannel connection) throws InterruptedException, StatusException {
-        var stream = ClientCalls.blockingBidiStreamingCall(connection, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+    private void watch() throws InterruptedException, StatusException {
+        var stream = ClientCalls.blockingBidiStreamingCall(channel, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         var create = WatchCreateRequest.newBuilder()
                 .setKey(ALL_KEYS)
                 .setRangeEnd(ALL_KEYS)
@@ -241,16 +210,11 @@ final class KubernetesLoad implements AutoCloseable {
         try {
             while (!stopped) {
                 Thread.sleep(interval.minusNanos(System.nanoTime() - lastNanos));
-                compaction.lockInterruptibly();
-                try {
-                    lastNanos = System.nanoTime();
-                    long next = watchedRevision;
-                    if (revision > compacted) compact(revision);
-                    compacted = revision;
-                    revision = next;
-                } finally {
-                    compaction.unlock();
-                }
+                lastNanos = System.nanoTime();
+                long next = watchedRevision;
+                if (revision > compacted) compact(revision);
+                compacted = revision;
+                revision = next;
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -266,14 +230,12 @@ final class KubernetesLoad implements AutoCloseable {
                 .setPhysical(true)
                 .build();
         var method = KVGrpc.getCompactMethod();
-        attempt(
-                "compaction",
-                connection -> latencies.time("compaction", () -> ServerUnderTest.call(connection, method, request)));
+        attempt("compaction", () -> latencies.time("compaction", () -> ServerUnderTest.call(channel, method, request)));
     }
 
-    private <Q, R> R call(String kind, ManagedChannel connection, MethodDescriptor<Q, R> method, Q request) {
+    private <Q, R> R call(String kind, MethodDescriptor<Q, R> method, Q request) {
         var options = CallOptions.DEFAULT.withDeadlineAfter(REQUEST_TIMEOUT);
-        return latencies.time(kind, () -> ClientCalls.blockingUnaryCall(connection, method, options, request));
+        return latencies.time(kind, () -> ClientCalls.blockingUnaryCall(channel, method, options, request));
     }
 
     @Override

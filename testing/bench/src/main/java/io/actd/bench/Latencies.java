@@ -1,33 +1,19 @@
 package io.actd.bench;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
-/**
- * The latencies of successful requests, by their kind and by the phase of a run in which they end. Each takes 8 bytes.
- * Thread-safe.
- */
+/** The latencies of successful requests, by their kind. Each takes 8 bytes. Thread-safe. */
 final class Latencies {
-    private final Map<String, Map<String, LongStream.Builder>> microsByPhase = new LinkedHashMap<>();
-    private String phase = "start";
+    private final Map<String, LongStream.Builder> microsByKind = new TreeMap<>();
     private long count;
 
     /** By kind, since the last call of {@link #progress}. */
     private final Map<String, Long> slowestMillis = new TreeMap<>();
-
-    /** Begins a phase, or continues an earlier one with this name. */
-    synchronized void begin(String name) {
-        phase = name;
-    }
-
-    synchronized String phase() {
-        return phase;
-    }
 
     /** Makes a request, and records its latency unless it throws. */
     <R> R time(String kind, Supplier<R> request) {
@@ -38,10 +24,7 @@ final class Latencies {
     }
 
     private synchronized void add(String kind, long micros) {
-        microsByPhase
-                .computeIfAbsent(phase, absent -> new TreeMap<>())
-                .computeIfAbsent(kind, absent -> LongStream.builder())
-                .add(micros);
+        microsByKind.computeIfAbsent(kind, absent -> LongStream.builder()).add(micros);
         slowestMillis.merge(kind, micros / 1000, Math::max);
         count++;
     }
@@ -60,16 +43,16 @@ final class Latencies {
     /** Returns the percentiles of the latencies so far, and forgets those latencies. */
     synchronized Table drain() {
         var rows = new ArrayList<List<String>>();
-        microsByPhase.forEach((name, kinds) -> kinds.forEach((kind, series) -> {
+        microsByKind.forEach((kind, series) -> {
             var micros = series.build().sorted().toArray();
             rows.add(List.of(
-                    name + ": " + kind,
+                    kind,
                     Integer.toString(micros.length),
                     millis(micros, 0.5),
                     millis(micros, 0.99),
                     millis(micros, 1)));
-        }));
-        microsByPhase.clear();
+        });
+        microsByKind.clear();
         return new Table(List.of("requests", "count", "p50 ms", "p99 ms", "slowest ms"), rows);
     }
 

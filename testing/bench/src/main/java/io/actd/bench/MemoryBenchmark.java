@@ -98,7 +98,6 @@ final class MemoryBenchmark {
         var ports = new ArrayList<>(cluster.ports(ServerUnderTest.Members.ALL));
         ports.add(standby.leaderPort());
         long firstTerm = cluster.term();
-        latencies.begin("load");
         out.println("The samples are the anonymous MiB, disk MiB, open files and threads of each member in turn.");
         for (int minute = 1; minute <= minutes; minute++) {
             watchOnNewConnections(ports, watchedKey, Duration.ofMinutes(1));

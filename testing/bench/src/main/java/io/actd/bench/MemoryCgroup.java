@@ -53,15 +53,6 @@ record MemoryCgroup(Path directory, boolean v1) {
         return read("memory.stat", v1 ? "rss" : "anon") / (double) (1 << 20);
     }
 
-    /** How many of the group's processes the kernel has killed for lack of memory. */
-    long oomKills() throws IOException {
-        return read(v1 ? "memory.oom_control" : "memory.events", "oom_kill");
-    }
-
-    boolean hasProcesses() throws IOException {
-        return !Files.readAllLines(directory.resolve("cgroup.procs")).isEmpty();
-    }
-
     private long read(String file, String key) throws IOException {
         for (var line : Files.readAllLines(directory.resolve(file))) {
             if (line.startsWith(key + " ")) return Long.parseLong(line.substring(key.length() + 1));

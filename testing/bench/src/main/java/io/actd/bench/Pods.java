@@ -49,8 +49,6 @@ final class Pods {
     /** The mod revision of each pod, as the server has acknowledged it. */
     private final long[] revisions;
 
-    private final AtomicInteger written = new AtomicInteger();
-
     Pods(StoreSize size) {
         this.size = size;
         this.perNamespace = Math.max(1, Math.ceilDiv(size.keys(), NAMESPACES));
@@ -93,11 +91,6 @@ final class Pods {
 
     void setRevision(int pod, long revision) {
         revisions[pod] = revision;
-    }
-
-    /** The number of values that {@link #write} has written so far. */
-    int written() {
-        return written.get();
     }
 
     /**
@@ -145,7 +138,6 @@ final class Pods {
             try {
                 var response = ServerUnderTest.call(channel, KVGrpc.getTxnMethod(), txn.build());
                 for (int pod : pods) revisions[pod] = response.getHeader().getRevision();
-                written.addAndGet(pods.length);
                 return;
             } catch (StatusRuntimeException e) {
                 if (attempt == ATTEMPTS) throw e;

@@ -51,7 +51,7 @@ final class ServerUnderTest implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(30);
 
     /** {@code testing/bench/run} has built actd, and no launcher may build it again during a measurement. */
-    static final Map<String, String> ENVIRONMENT = Map.of("ACTD_NO_REBUILD", "1");
+    private static final Map<String, String> ENVIRONMENT = Map.of("ACTD_NO_REBUILD", "1");
 
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
@@ -135,15 +135,6 @@ final class ServerUnderTest implements AutoCloseable {
         return processes.get(member);
     }
 
-    /**
-     * The arguments with which {@code snapshot restore} creates the first member's directory, before {@link #start}.
-     */
-    List<String> restoreArguments() {
-        var flags = memberFlags(clientPorts.getFirst());
-        flags.keySet().retainAll(List.of("name", "data-dir", "initial-cluster", "initial-advertise-peer-urls"));
-        return MemberFlags.arguments(flags);
-    }
-
     /** Adds a learner with an empty directory, and waits until it has applied all that the leader had at its start. */
     void addLearner(List<String> command) {
         int leader = leaderPort();
@@ -185,7 +176,7 @@ final class ServerUnderTest implements AutoCloseable {
     }
 
     /** Repeats a call that a cluster rejects until a new member is in sync. */
-    static <R> R retry(String description, Supplier<R> call) {
+    private static <R> R retry(String description, Supplier<R> call) {
         long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
         return Polling.await(description, TIMEOUT, RETRY_INTERVAL, () -> {
             try {

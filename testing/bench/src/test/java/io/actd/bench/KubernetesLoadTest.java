@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The load of the large run reports what it must, and nothing else. It runs against etcd, which starts faster than a
- * JVM.
+ * The load of the memory benchmark reports what it must, and nothing else. It runs against etcd, which starts faster
+ * than a JVM.
  */
 @Tag("slow")
 class KubernetesLoadTest {
@@ -28,18 +28,13 @@ class KubernetesLoadTest {
     private final List<String> violations = new CopyOnWriteArrayList<>();
 
     @Test
-    void announcedKill_isExcusedUnlikeAWrongRevisionOrACrash(@TempDir Path directory) throws Exception {
+    void wrongRevisionAndCrash_areTheOnlyViolations(@TempDir Path directory) throws Exception {
         try (var server = new ServerUnderTest("etcd", 1, false, directory)) {
             server.start(Etcd.binary("etcd"), List.of("--heartbeat-interval=20", "--election-timeout=200"));
             int port = server.leaderPort();
             pods.write(port, 1, failure -> violations.add(failure.toString()));
             try (var load = new KubernetesLoad(port, pods, latencies, violations::add)) {
                 load.start(400, Duration.ofMinutes(5));
-                awaitRequests();
-                load.whileMemberIsDown(() -> {
-                    server.crash(0);
-                    server.relaunch(0);
-                });
                 awaitRequests();
                 load.awaitWatch();
                 assertEquals(List.of(), violations);

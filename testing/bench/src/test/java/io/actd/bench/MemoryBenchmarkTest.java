@@ -32,10 +32,8 @@ class MemoryBenchmarkTest {
         write("sys/fs/cgroup/memory/job/cgroup.procs", "1\n");
         var group = MemoryCgroup.findParent(root).createChild("m", 384);
         write("sys/fs/cgroup/memory/job/m/memory.stat", "cache 4096\nrss 2097152\nrss_huge 0\n");
-        write("sys/fs/cgroup/memory/job/m/memory.oom_control", "oom_kill_disable 0\nunder_oom 0\noom_kill 1\n");
         assertEquals("384M", Files.readString(group.directory().resolve("memory.limit_in_bytes")));
         assertEquals(2, group.anonymousMib());
-        assertEquals(1, group.oomKills());
     }
 
     @Test
@@ -45,10 +43,8 @@ class MemoryBenchmarkTest {
         write("sys/fs/cgroup/slice/cgroup.subtree_control", "cpu memory pids\n");
         var group = MemoryCgroup.findParent(root).createChild("m", 384);
         write("sys/fs/cgroup/slice/m/memory.stat", "anon 2097152\nfile 4096\n");
-        write("sys/fs/cgroup/slice/m/memory.events", "oom 3\noom_kill 1\n");
         assertEquals("384M", Files.readString(group.directory().resolve("memory.max")));
         assertEquals(2, group.anonymousMib());
-        assertEquals(1, group.oomKills());
     }
 
     @Test
