@@ -3,7 +3,7 @@
 //
 // It prints "ready" when its clients are connected, and starts when its standard input is closed. At the end it prints
 // a line with the elapsed seconds and the number of failures, then the latency of each operation in microseconds.
-// The workloads "restart" and "commands" differ: see observeRestart and serveCommands.
+// The workloads "restart", "commands" and "churn" differ: see observeRestart, serveCommands and serveChurn.
 package main
 
 import (
@@ -48,18 +48,22 @@ type run struct {
 func main() {
 	endpoints := flag.String("endpoints", "http://127.0.0.1:2379", "client URLs; the clients are spread over them")
 	pki := flag.String("pki", "", "directory with ca.crt, client.crt and client.key, for mutual TLS")
-	name := flag.String("workload", "prepare", "restart, commands, or one of those in workloads.go")
+	name := flag.String("workload", "prepare", "restart, commands, churn, or one of those in workloads.go")
 	source := flag.String("source", "", "local IP address of the connections")
 	clients := flag.Int("clients", 64, "number of clients, each with its own connection")
 	seconds := flag.Int("seconds", 3, "for how long new operations are started; for commands, the deadline of each")
 	compact := flag.Bool("compact", false, "compact the history of earlier runs during this run")
 	flag.Parse()
-	if *name == "restart" {
-		observeRestart(strings.Split(*endpoints, ","), *clients)
+	urls := strings.Split(*endpoints, ",")
+	switch *name {
+	case "restart":
+		observeRestart(urls, *clients)
 		return
-	}
-	if *name == "commands" {
-		serveCommands(strings.Split(*endpoints, ","), time.Duration(*seconds)*time.Second)
+	case "commands":
+		serveCommands(urls, time.Duration(*seconds)*time.Second)
+		return
+	case "churn":
+		serveChurn(urls[0])
 		return
 	}
 	workload := workloads[*name]
@@ -71,7 +75,6 @@ func main() {
 	ctx, cancel := context.WithTimeout(context.Background(), r.duration+gracePeriod)
 	defer cancel()
 	r.ctx = ctx
-	urls := strings.Split(*endpoints, ",")
 	for i := range *clients {
 		r.clients = append(r.clients, connect(ctx, urls[i%len(urls)], *pki, *source))
 	}

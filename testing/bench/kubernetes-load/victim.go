@@ -130,16 +130,14 @@ func (r *run) holdLease(client *clientv3.Client, ttl int64, onLost func()) error
 
 // every starts operations at a fixed rate, whether or not the earlier ones have completed.
 func (r *run) every(interval time.Duration, operation func(ctx context.Context, i int) error) {
+	continues := func(i int) bool { return i < int(r.duration/interval) }
 	r.tasks.Go(func() {
-		for i := range int(r.duration / interval) {
-			time.Sleep(time.Until(r.start.Add(time.Duration(i) * interval)))
-			r.tasks.Go(func() {
-				ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
-				defer cancel()
-				start := time.Now()
-				r.record(start, operation(ctx, i))
-			})
-		}
+		openLoop(interval, continues, func(i int, _ time.Time) {
+			ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
+			defer cancel()
+			start := time.Now()
+			r.record(start, operation(ctx, i))
+		})
 	})
 }
 

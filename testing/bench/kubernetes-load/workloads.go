@@ -148,7 +148,7 @@ func watch(r *run) {
 					if event.PrevKv == nil || len(event.PrevKv.Value) != objectBytes {
 						err = errors.New("event without the previous value")
 					}
-					r.record(time.Unix(0, int64(binary.BigEndian.Uint64(event.Kv.Value))), err)
+					r.record(writeTime(event), err)
 				}
 				received += len(response.Events)
 			}
@@ -273,6 +273,11 @@ func compareAndSwap(r *run, client int, key string, modRevision int64) (int64, e
 		return response.Responses[0].GetResponseRange().Kvs[0].ModRevision, fmt.Errorf("conflict on %s", key)
 	}
 	return response.Header.Revision, nil
+}
+
+// writeTime returns the time with which the value of an event starts.
+func writeTime(event *clientv3.Event) time.Time {
+	return time.Unix(0, int64(binary.BigEndian.Uint64(event.Kv.Value)))
 }
 
 func podKey(pod int) string {

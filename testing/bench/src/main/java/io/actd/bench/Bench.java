@@ -57,7 +57,8 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--seconds",
             description = "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle, 30"
-                    + " for cluster, 60 for ordinary and 25 for puts)")
+                    + " for cluster, 60 for ordinary and 25 for puts), or of a step of --large (default: that of"
+ + " --compaction-seconds)")
     private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(
@@ -69,13 +70,14 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--runs",
             description = "repeat everything on new members, and report the medians (default:"
-                    + " ${DEFAULT-VALUE}); for single requests, --kubernetes, --start and --sizes")
+                    + " ${DEFAULT-VALUE}); for single requests, --kubernetes, --start, --sizes and --large")
     private int runs = 1;
 
     @Option(
             names = "--warm-up",
             description = "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and"
-                    + " twice that for a cluster; with --fairness 3; with --failures 45)")
+                    + " twice that for a cluster; with --fairness 3; with --failures 45;"
+ + " with --large that of --compaction-seconds)")
     private Optional<Integer> warmUpOption = Optional.empty();
 
     @Option(names = "--only", description = "regular expression: workloads to run")
@@ -125,7 +127,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--servers",
             split = ",",
-            description = "with --failures, --fairness or --sizes: which of actd, etcd and baseline"
+            description = "with --failures, --fairness, --sizes or --large: which of actd, etcd and baseline"
  + " to run (default: actd and the other one)")
     private List<String> servers = List.of();
 
@@ -172,13 +174,38 @@ public final class Bench implements Callable<Integer> {
                     + " and add the results to docs/operations/sizing.md. --only selects rows")
     private List<StoreSize> sizes = List.of();
 
-    @Option(names = "--rate", description = "with --memory: updates per second (default: ${DEFAULT-VALUE})")
-    private int rate = 200;
+    @Option(
+            names = "--large",
+            arity = "0..1",
+            fallbackValue = "60000x20000",
+            paramLabel = "KEYSxBYTES",
+            description = "measure instead three members with a large store (default: ${FALLBACK-VALUE}) under"
+                    + " updates, through compactions, a kill and a new member (needs Go)")
+    private Optional<StoreSize> large = Optional.empty();
+
+    @Option(
+            names = "--history",
+            description = "with --large: old revisions for each key, which the fill writes and the compactions"
+                    + " keep; with 1, half of the store is history (default: 0)")
+    private double history;
+
+    @Option(
+            names = "--down-seconds",
+            description = "with --large: how long the killed follower stays down (default: ${DEFAULT-VALUE})")
+    private int downSeconds = 45;
+
+    @Option(
+            names = "--no-disk-check",
+            description = "with --large: start even if the disk could not hold the stores without compression")
+    private boolean noDiskCheck;
+
+    @Option(names = "--rate", description = "updates per second (default: with --large 500, with --memory 200)")
+    private Optional<Integer> rate = Optional.empty();
 
     @Option(
             names = "--compaction-seconds",
-            description = "with --memory: the time between two compactions (default: ${DEFAULT-VALUE})")
-    private int compactionSeconds = 300;
+            description = "the time between two compactions (default: with --large 30, with --memory 300)")
+    private Optional<Integer> compactionSeconds = Optional.empty();
 
     @Option(names = "--dir", description = "where the members' data and logs are kept (default: ${DEFAULT-VALUE})")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -206,14 +233,16 @@ public final class Bench implements Callable<Integer> {
         }
         var workDir = Files.createTempDirectory(directory.toAbsolutePath(), "actd-bench");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(workDir)));
-        if (failures) return measureFailures(known.stream().filter(this::runs).toList(), workDir) ? 0 : 1;
+        var selected = known.stream().filter(this::runs).toList();
+        if (large.isPresent()) return measureLarge(large.get(), selected, workDir) ? 0 : 1;
+        if (failures) return measureFailures(selected, workDir) ? 0 : 1;
         if (!sizes.isEmpty()) {
             measureSizes(workDir);
             return 0;
         }
         if (memoryMinutes.isPresent()) {
             var benchmark = new MemoryBenchmark(
-                    memoryMinutes.get(), limitMib, rate, Duration.ofSeconds(compactionSeconds), out);
+                    memoryMinutes.get(), limitMib, rate.orElse(200), Duration.ofSeconds(compactionSeconds.orElse(300)), out);
             return benchmark.run(actd, flags, workDir) ? 0 : 1;
         }
         ServerUnderTest.Starter startActd =
@@ -301,6 +330,44 @@ public final class Bench implements Callable<Integer> {
 
     private List<String> flags(String server) {
         return server.equals("actd") ? flags : List.of();
+    }
+
+    private boolean measureLarge(StoreSize size, List<String> names, Path workDir) throws Exception {
+        int period = compactionSeconds.orElse(30);
+        var settings = new LargeRun.Settings(
+                size, history, rate.orElse(500), period, warmUpOption.orElse(period), secondsOption.orElse(period), downSeconds);
+        long freeBytes = LargeRun.freeBytes(workDir);
+        out.printf(
+                Locale.ROOT,
+                "Without compression, the run needs about %.1f GB in %s, where %.1f GB are free.%n",
+                settings.neededDiskBytes() / 1e9,
+                workDir,
+                freeBytes / 1e9);
+        if (freeBytes < settings.neededDiskBytes() && !noDiskCheck) {
+            System.err.println("choose another --dir, a smaller store, or --no-disk-check");
+            return false;
+        }
+        return alternate("large", LargeRun.benchmark(settings), settings.describe(), names, workDir);
+    }
+
+    /**
+     * Returns whether all runs were complete. Writes the section after each round; actd alone has a section of its own.
+     */
+    private boolean alternate(
+            String section, AlternatingRuns.Benchmark benchmark, String conditions, List<String> names, Path workDir)
+            throws IOException, InterruptedException {
+        KubernetesBenchmark.buildGenerator();
+        var results = new ResultsFile(Path.of(""), runs("actd") && baseline.isEmpty() && flags.isEmpty() && !noWrite);
+        var selected = names.stream()
+                .map(name -> new AlternatingRuns.Server(name, launcher(name), flags(name)))
+                .toList();
+        var alternation = new AlternatingRuns(selected, workDir, out);
+        for (int run = 0; run < runs; run++) {
+            alternation.runRound(benchmark);
+            results.replace(runs(other()) ? section : section + "-actd", alternation.report(conditions));
+        }
+        out.print(alternation.report(conditions));
+        return !alternation.hasFailed();
     }
 
     /** Returns whether all selected faults were measured. */

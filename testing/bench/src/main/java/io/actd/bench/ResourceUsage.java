@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /**
  * The CPU time and memory of a server's members since this object was created, from Linux' {@code /proc}; see proc(5).
@@ -18,12 +19,14 @@ final class ResourceUsage {
 
     private final List<Path> processes;
     private final long ticksBefore;
+    private final long readBytesBefore;
     private final Map<Path, Long> compilerTicksBefore;
 
     /** @param processes the members' directories in {@code /proc} */
     ResourceUsage(List<Path> processes) throws IOException {
         this.processes = processes;
         this.ticksBefore = ticks();
+        this.readBytesBefore = values("io", "read_bytes:").sum();
         this.compilerTicksBefore = compilerTicks();
         for (var process : processes) Files.writeString(process.resolve("clear_refs"), "5"); // resets the peak RSS
     }
@@ -71,6 +74,11 @@ final class ResourceUsage {
         return largest("io", "write_bytes:");
     }
 
+    /** The bytes that all members have read from the disk, which excludes those found in the page cache. */
+    long readBytes() throws IOException {
+        return values("io", "read_bytes:").sum() - readBytesBefore;
+    }
+
     /** Waits until the members together use at most a fifth of a core, or for five seconds. */
     void awaitIdle() throws IOException, InterruptedException {
         for (int attempt = 0; attempt < 20; attempt++) {
@@ -112,12 +120,16 @@ final class ResourceUsage {
     }
 
     private long largest(String file, String field) throws IOException {
-        long largest = 0;
+        return values(file, field).max().orElse(0);
+    }
+
+    private LongStream values(String file, String field) throws IOException {
+        var values = LongStream.builder();
         for (var process : processes) {
             for (var line : Files.readAllLines(process.resolve(file))) {
-                if (line.startsWith(field)) largest = Math.max(largest, Long.parseLong(line.replaceAll("\\D", "")));
+                if (line.startsWith(field)) values.add(Long.parseLong(line.replaceAll("\\D", "")));
             }
         }
-        return largest;
+        return values.build();
     }
 }

@@ -1,10 +1,12 @@
 package io.actd.bench;
 
 import static com.google.common.io.Files.fileTraverser;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Streams;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.io.Resources;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.MaintenanceGrpc;
@@ -29,6 +31,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,9 +41,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 
 /** A server under test: one process or a cluster, with new data directories, on the loopback interface. */
 final class ServerUnderTest implements AutoCloseable {
@@ -48,7 +54,7 @@ final class ServerUnderTest implements AutoCloseable {
     static final int VOTERS = 3;
 
     /** Long enough for any operation on a large store. */
-    static final Duration TIMEOUT = Duration.ofMinutes(30);
+    static final Duration TIMEOUT = Duration.ofHours(1);
 
     /** {@code testing/bench/run} has built actd, and no launcher may build it again during a measurement. */
     private static final Map<String, String> ENVIRONMENT = Map.of("ACTD_NO_REBUILD", "1");
@@ -69,12 +75,10 @@ final class ServerUnderTest implements AutoCloseable {
     private final Path workDir;
     private final Path dataDir;
     private final List<ExternalMember> processes = new ArrayList<>();
+    private final Set<ExternalMember> crashed = ConcurrentHashMap.newKeySet();
     private final List<String> commonFlags =
             new ArrayList<>(List.of("--quota-backend-bytes=8000000000", "--log-level=error"));
     private long startMillis;
-
-    /** The ID of the member that {@link #addLearner} has added, or 0. */
-    private long addedId;
 
     ServerUnderTest(String name, int members, boolean tls, Path workDir) throws IOException {
         this.name = name;
@@ -135,52 +139,52 @@ final class ServerUnderTest implements AutoCloseable {
         return processes.get(member);
     }
 
-    /** Adds a learner with an empty directory, and waits until it has applied all that the leader had at its start. */
-    void addLearner(List<String> command) {
-        int leader = leaderPort();
+    /** Adds a learner and launches it with an empty directory. Returns its client port. */
+    int addLearner(List<String> command) {
         int port = Ports.free();
         peerUrls.put(port, url(Ports.free()));
         var request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl(port)).setIsLearner(true);
-        addedId = call(leader, ClusterGrpc.getMemberAddMethod(), request.build())
-                .getMember()
-                .getID();
-        long index = status(leader).getRaftAppliedIndex();
+        changeMembership(ClusterGrpc.getMemberAddMethod(), request.build());
         clientPorts.add(port);
         launch(command, port, "existing");
-        Polling.await("the learner catches up", TIMEOUT, RETRY_INTERVAL, () -> {
+        return port;
+    }
+
+    /** Waits until a member that has just been launched responds with such a status. */
+    void awaitStatus(int port, Predicate<StatusResponse> hasCaughtUp) {
+        Polling.await("a member catches up", TIMEOUT, RETRY_INTERVAL, () -> {
             checkAlive();
             try {
-                return Optional.of(port)
-                        .filter(Ports::isOpen)
-                        .filter(open -> status(port).getRaftAppliedIndex() >= index);
+                return Optional.of(port).filter(Ports::isOpen).filter(open -> hasCaughtUp.test(status(port)));
             } catch (StatusRuntimeException notYet) {
                 return Optional.empty();
             }
         });
     }
 
-    void promoteAddedMember() {
-        var request = MemberPromoteRequest.newBuilder().setID(addedId).build();
-        retry("the promotion", () -> call(clientPorts.getFirst(), ClusterGrpc.getMemberPromoteMethod(), request));
+    void promote(int port) {
+        var request = MemberPromoteRequest.newBuilder().setID(memberId(port));
+        changeMembership(ClusterGrpc.getMemberPromoteMethod(), request.build());
     }
 
-    /** Removes the member that {@link #addLearner} has added, if there is one, and deletes its directory. */
-    void removeAddedMember() throws IOException {
-        if (addedId == 0) return;
-        var request = MemberRemoveRequest.newBuilder().setID(addedId).build();
-        addedId = 0;
-        retry("the removal", () -> call(clientPorts.getFirst(), ClusterGrpc.getMemberRemoveMethod(), request));
-        int port = clientPorts.getLast();
+    /** Kills a member, removes it from the cluster, and deletes its directory. */
+    void remove(int port) throws IOException {
+        var request = MemberRemoveRequest.newBuilder().setID(memberId(port));
         kill(port);
+        changeMembership(ClusterGrpc.getMemberRemoveMethod(), request.build());
         delete(dataDir(port));
     }
 
-    /** Repeats a call that a cluster rejects until a new member is in sync. */
-    private static <R> R retry(String description, Supplier<R> call) {
+    private static long memberId(int port) {
+        return status(port).getHeader().getMemberId();
+    }
+
+    /** Repeats the call, which a cluster rejects until its members are connected and in sync. */
+    private <Q> void changeMembership(MethodDescriptor<Q, ?> method, Q request) {
         long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
-        return Polling.await(description, TIMEOUT, RETRY_INTERVAL, () -> {
+        Polling.await(method.getFullMethodName(), TIMEOUT, RETRY_INTERVAL, () -> {
             try {
-                return Optional.of(call.get());
+                return Optional.of(call(clientPorts.getFirst(), method, request));
             } catch (StatusRuntimeException e) {
                 // A status with a cause comes from the connection, and not from a running member.
                 if (e.getCause() != null || System.nanoTime() - deadline > 0) throw e;
@@ -224,18 +228,33 @@ final class ServerUnderTest implements AutoCloseable {
 
     /** Kills one member with SIGKILL. */
     void crash(int member) {
+        crashed.add(processes.get(member));
         processes.get(member).kill9();
     }
 
     /** Starts a stopped member again, and waits until it serves. */
     void relaunch(int member) {
-        processes.get(member).relaunch();
+        relaunchWithoutWaiting(member);
         awaitServing(member);
     }
 
-    /** Throws if a member has exited. */
+    void relaunchWithoutWaiting(int member) {
+        processes.get(member).relaunch();
+        crashed.remove(processes.get(member));
+    }
+
+    boolean isCrashed(int port) {
+        return crashed.contains(processes.get(clientPorts.indexOf(port)));
+    }
+
+    /** The processes of all members, except those that {@link #crash} has killed. */
+    List<ExternalMember> running() {
+        return processes.stream().filter(process -> !crashed.contains(process)).toList();
+    }
+
+    /** Throws if a member has exited by itself. */
     void checkAlive() {
-        for (var process : processes) {
+        for (var process : running()) {
             if (!process.isAlive()) {
                 throw new IllegalStateException(
                         name + " exited with " + process.awaitExit() + ", see " + process.logFile());
@@ -369,6 +388,13 @@ final class ServerUnderTest implements AutoCloseable {
         return call(port, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
+    /** The values of a member's metrics whose names and labels begin with this text. */
+    DoubleStream metric(int port, String prefix) throws IOException {
+        return Resources.readLines(URI.create(url(port) + "/metrics").toURL(), UTF_8).stream()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))));
+    }
+
     private static boolean isLeader(int port) {
         var status = status(port);
         return status.getLeader() == status.getHeader().getMemberId();
@@ -400,7 +426,7 @@ final class ServerUnderTest implements AutoCloseable {
 
     /** Begins to measure the members' CPU time and memory. */
     ResourceUsage usage() throws IOException {
-        return new ResourceUsage(processes.stream()
+        return new ResourceUsage(running().stream()
                 .map(process -> Path.of("/proc/" + process.pid()))
                 .toList());
     }

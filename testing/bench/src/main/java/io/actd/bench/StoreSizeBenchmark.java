@@ -1,9 +1,7 @@
 package io.actd.bench;
 
 import static com.google.common.base.Preconditions.checkState;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.io.Resources;
 import io.actd.bench.StoreSizeResults.Figure;
 import io.actd.protocol.api.DefragmentRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -20,7 +18,6 @@ import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +33,6 @@ final class StoreSizeBenchmark {
     private static final int KEYS_WITHOUT_VALUES = 100_000;
     private static final int PAGES = 100;
     private static final long PUT_INTERVAL_NANOS = 10_000_000;
-    private static final Pattern STATE_BYTES = Pattern.compile("actd_memory_held_bytes\\{holder=\"state\"} (\\S+)");
 
     /** Yields the length of a response without decoding it, because the client shares its cores with the server. */
     private static final MethodDescriptor.Marshaller<Integer> LENGTH = new MethodDescriptor.Marshaller<>() {
@@ -109,9 +105,16 @@ final class StoreSizeBenchmark {
             server.evictFromPageCache();
             add(Figure.START, seconds(() -> server.relaunch(0)));
         }
-        measure(Figure.LEARNER, () -> server.addLearner(List.of(launcher)));
-        server.removeAddedMember();
+        measure(Figure.LEARNER, this::addLearner);
+        for (int learner : server.ports(ServerUnderTest.Members.REPLICAS)) server.remove(learner);
         measure(Figure.DELETE, this::deleteAll);
+    }
+
+    /** Waits until the learner has applied all that the leader had at its start. */
+    private void addLearner() {
+        int learner = server.addLearner(List.of(launcher));
+        long index = ServerUnderTest.status(port).getRaftAppliedIndex();
+        server.awaitStatus(learner, status -> status.getRaftAppliedIndex() >= index);
     }
 
     private void write(int nth) throws Exception {
@@ -133,13 +136,7 @@ final class StoreSizeBenchmark {
 
     /** The heap for keys, revisions and leases. etcd has no such metric. */
     private OptionalDouble stateBytes() throws IOException {
-        var metrics =
-                Resources.toString(URI.create(server.url(port) + "/metrics").toURL(), UTF_8);
-        return STATE_BYTES
-                .matcher(metrics)
-                .results()
-                .mapToDouble(match -> Double.parseDouble(match.group(1)))
-                .findFirst();
+        return server.metric(port, "actd_memory_held_bytes{holder=\"state\"}").findFirst();
     }
 
     private void measureLists() throws Exception {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The figures of {@link StoreSizeBenchmark}. They accumulate in a CSV file, so that each size and server can be
@@ -145,8 +146,11 @@ final class StoreSizeResults {
     }
 
     private String cell(String other, StoreSize size, String figure) {
-        var ours = values.get(new Key("actd", size, figure));
-        var theirs = values.get(new Key(other, size, figure));
+        return cell(values.get(new Key("actd", size, figure)), values.get(new Key(other, size, figure)));
+    }
+
+    /** Writes two figures, of which either may be missing, and their ratio. */
+    static String cell(@Nullable Double ours, @Nullable Double theirs) {
         if (ours == null) return theirs == null ? "" : "– / " + number(theirs);
         if (theirs == null) return number(ours) + " / –";
         return number(ours) + " / " + number(theirs) + (theirs == 0 ? "" : " = **" + round(ours / theirs, 2) + "**");
@@ -186,7 +190,7 @@ final class StoreSizeResults {
                 .toList();
     }
 
-    private static String number(double value) {
+    static String number(double value) {
         return round(value, 3);
     }
 
