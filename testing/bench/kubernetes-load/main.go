@@ -3,7 +3,7 @@
 //
 // It prints "ready" when its clients are connected, and starts when its standard input is closed. At the end it prints
 // a line with the elapsed seconds and the number of failures, then the latency of each operation in microseconds.
-// The workloads "restart", "commands" and "churn" differ: see observeRestart, serveCommands and serveChurn.
+// The workloads "restart", "commands", "churn" and "overload" differ: see observeRestart, serveCommands and serveSteps.
 package main
 
 import (
@@ -48,7 +48,7 @@ type run struct {
 func main() {
 	endpoints := flag.String("endpoints", "http://127.0.0.1:2379", "client URLs; the clients are spread over them")
 	pki := flag.String("pki", "", "directory with ca.crt, client.crt and client.key, for mutual TLS")
-	name := flag.String("workload", "prepare", "restart, commands, churn, or one of those in workloads.go")
+	name := flag.String("workload", "prepare", "restart, commands, churn, overload, or one of those in workloads.go")
 	source := flag.String("source", "", "local IP address of the connections")
 	clients := flag.Int("clients", 64, "number of clients, each with its own connection")
 	seconds := flag.Int("seconds", 3, "for how long new operations are started; for commands, the deadline of each")
@@ -64,6 +64,9 @@ func main() {
 		return
 	case "churn":
 		serveChurn(urls[0])
+		return
+	case "overload":
+		serveOverload(urls, *clients)
 		return
 	}
 	workload := workloads[*name]
@@ -98,9 +101,7 @@ func main() {
 func connect(ctx context.Context, url, pki, source string) *clientv3.Client {
 	config := clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()}
 	if source != "" {
-		dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(source)}}
-		dial := func(ctx context.Context, to string) (net.Conn, error) { return dialer.DialContext(ctx, "tcp", to) }
-		config.DialOptions = []grpc.DialOption{grpc.WithContextDialer(dial)}
+		config.DialOptions = []grpc.DialOption{dialFrom(source)}
 	}
 	var err error
 	if pki != "" {
@@ -116,6 +117,13 @@ func connect(ctx context.Context, url, pki, source string) *clientv3.Client {
 	_, err = client.Get(ctx, "health")
 	check(err)
 	return client
+}
+
+// dialFrom gives a connection this local IP address.
+func dialFrom(source string) grpc.DialOption {
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(source)}}
+	dial := func(ctx context.Context, to string) (net.Conn, error) { return dialer.DialContext(ctx, "tcp", to) }
+	return grpc.WithContextDialer(dial)
 }
 
 // begin ends the setup of a workload, which is not measured.

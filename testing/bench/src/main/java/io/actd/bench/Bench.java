@@ -57,8 +57,8 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--seconds",
             description = "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle, 30"
-                    + " for cluster, 60 for ordinary and 25 for puts), or of a step of --large (default: that of"
- + " --compaction-seconds)")
+                    + " for cluster, 60 for ordinary and 25 for puts), or of a step of --overload (default: 10) or"
+                    + " --large (default: that of --compaction-seconds)")
     private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(
@@ -70,14 +70,15 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--runs",
             description = "repeat everything on new members, and report the medians (default:"
-                    + " ${DEFAULT-VALUE}); for single requests, --kubernetes, --start, --sizes and --large")
+                    + " ${DEFAULT-VALUE}); for single requests, --kubernetes, --start, --sizes, --large and"
+                    + " --overload")
     private int runs = 1;
 
     @Option(
             names = "--warm-up",
             description = "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and"
                     + " twice that for a cluster; with --fairness 3; with --failures 45;"
- + " with --large that of --compaction-seconds)")
+                    + " with --overload 60; with --large that of --compaction-seconds)")
     private Optional<Integer> warmUpOption = Optional.empty();
 
     @Option(names = "--only", description = "regular expression: workloads to run")
@@ -117,6 +118,18 @@ public final class Bench implements Callable<Integer> {
     private boolean fairness;
 
     @Option(
+            names = "--overload",
+            description = "measure instead what three members serve when they are offered more than their peak rate"
+                    + " (needs Go, taskset and two cores)")
+    private boolean overload;
+
+    @Option(
+            names = "--multiples",
+            split = ",",
+            description = "with --overload: the offered multiples of the peak rate (default: 0.5,1,2,4,8)")
+    private List<Double> multiples = List.of(0.5, 1.0, 2.0, 4.0, 8.0);
+
+    @Option(
             names = "--failures",
             description = "measure instead what clients notice of the faults of one member (needs root, Go, nft"
                     + " and loop devices). --only selects from silent, cut-off, send-only, receive-only, slow,"
@@ -127,8 +140,8 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--servers",
             split = ",",
-            description = "with --failures, --fairness, --sizes or --large: which of actd, etcd and baseline"
- + " to run (default: actd and the other one)")
+            description = "with --failures, --fairness, --sizes, --large or --overload: which of actd, etcd and"
+                    + " baseline to run (default: actd and the other one)")
     private List<String> servers = List.of();
 
     @Option(
@@ -156,14 +169,12 @@ public final class Bench implements Callable<Integer> {
             names = "--memory",
             paramLabel = "MINUTES",
             description = "instead run three members of actd and a standby in cgroups under the requests of a"
- + " Kubernetes API server (needs root); fails if a request fails, the leader changes, or memory,"
- + " disk space, files or threads still grow at the end. Warm-up takes up to an hour,"
- + " so use 120")
+                    + " Kubernetes API server (needs root); fails if a request fails, the leader changes, or memory,"
+                    + " disk space, files or threads still grow at the end. Warm-up takes up to an hour,"
+                    + " so use 120")
     private Optional<Integer> memoryMinutes = Optional.empty();
 
-    @Option(
-            names = "--limit-mib",
-            description = "with --memory: the limit of each cgroup (default: ${DEFAULT-VALUE})")
+    @Option(names = "--limit-mib", description = "with --memory: the limit of each cgroup (default: ${DEFAULT-VALUE})")
     private int limitMib = 384;
 
     @Option(
@@ -235,6 +246,10 @@ public final class Bench implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(workDir)));
         var selected = known.stream().filter(this::runs).toList();
         if (large.isPresent()) return measureLarge(large.get(), selected, workDir) ? 0 : 1;
+        if (overload) {
+            var benchmark = new OverloadBenchmark(warmUpOption.orElse(60), secondsOption.orElse(10), multiples);
+            return alternate("overload", benchmark, benchmark.describe(), selected, workDir) ? 0 : 1;
+        }
         if (failures) return measureFailures(selected, workDir) ? 0 : 1;
         if (!sizes.isEmpty()) {
             measureSizes(workDir);
@@ -242,7 +257,11 @@ public final class Bench implements Callable<Integer> {
         }
         if (memoryMinutes.isPresent()) {
             var benchmark = new MemoryBenchmark(
-                    memoryMinutes.get(), limitMib, rate.orElse(200), Duration.ofSeconds(compactionSeconds.orElse(300)), out);
+                    memoryMinutes.get(),
+                    limitMib,
+                    rate.orElse(200),
+                    Duration.ofSeconds(compactionSeconds.orElse(300)),
+                    out);
             return benchmark.run(actd, flags, workDir) ? 0 : 1;
         }
         ServerUnderTest.Starter startActd =
@@ -335,7 +354,13 @@ public final class Bench implements Callable<Integer> {
     private boolean measureLarge(StoreSize size, List<String> names, Path workDir) throws Exception {
         int period = compactionSeconds.orElse(30);
         var settings = new LargeRun.Settings(
-                size, history, rate.orElse(500), period, warmUpOption.orElse(period), secondsOption.orElse(period), downSeconds);
+                size,
+                history,
+                rate.orElse(500),
+                period,
+                warmUpOption.orElse(period),
+                secondsOption.orElse(period),
+                downSeconds);
         long freeBytes = LargeRun.freeBytes(workDir);
         out.printf(
                 Locale.ROOT,
