@@ -7,7 +7,8 @@ import java.time.Duration;
 /**
  * Measures the time that counts against leases. It stands still while this member has no leader or its process is
  * paused, because no lease can be renewed then. Between any two readings it advances by at most the real time, so it
- * never makes a lease expire early. Confined to the {@link Lessor}, which reads it at every tick.
+ * never makes a lease expire early. Confined to the {@link Lessor}, which reads it at every tick, and more often while
+ * it has leases to expire.
  */
 final class LeaseClock {
     private final ReadApi member;
@@ -54,8 +55,8 @@ final class LeaseClock {
     }
 
     /**
-     * Adds the time that has passed, unless the process was paused. A tick that is late by more than half reveals a
-     * pause. Repeated ones count as a tick, so that leases expire.
+     * Adds the time that has passed, unless the process was paused. More than one and a half ticks without a reading
+     * reveal a pause. Repeated ones count as a tick, so that leases expire.
      */
     private void advance(long nanos, long clientNanos) {
         if (Math.min(nanos, clientNanos) <= tickNanos + tickNanos / 2) {

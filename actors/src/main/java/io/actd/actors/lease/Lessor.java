@@ -11,6 +11,7 @@ import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.statemachine.lease.LeaseChange;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -79,6 +80,12 @@ public final class Lessor extends AbstractTimerBehavior<Lessor.Command> {
 
     record Tick() implements Command {}
 
+    /**
+     * Reads the leader's {@link LeaseClock} between the ticks, so that a short delay of a tick is not taken for a
+     * pause.
+     */
+    private record ReadClock() implements Command {}
+
     /** The result of {@link LessorLeadership#confirm}; {@code error} is null on success. */
     record LeadershipChecked(Object attempt, @Nullable EtcdError error) implements Command {}
 
@@ -110,8 +117,10 @@ public final class Lessor extends AbstractTimerBehavior<Lessor.Command> {
     static final int MAX_WAITING = 10_000;
 
     private static final int CHECKPOINTS_PER_TICK = 500;
+    private static final int CLOCK_READINGS_PER_TICK = 5;
 
     private final ReadApi member;
+    private final Duration clockInterval;
     private final MemberMetrics metrics;
     private final LeaseProposer proposer;
     private final LessorLeadership leadership;
@@ -142,6 +151,7 @@ public final class Lessor extends AbstractTimerBehavior<Lessor.Command> {
     private Lessor(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
         super(context, timers);
         this.member = dependencies.member();
+        this.clockInterval = dependencies.settings().tick().dividedBy(CLOCK_READINGS_PER_TICK);
         this.metrics = dependencies.metrics();
 
         this.proposer = new LeaseProposer(dependencies.log(), member, context.getSelf());
@@ -166,6 +176,7 @@ public final class Lessor extends AbstractTimerBehavior<Lessor.Command> {
                 case ListLeases request -> onListLeases(request.reply());
                 case Listed listed -> buildNextList();
                 case Tick due -> onTick();
+                case ReadClock due -> onReadClock();
                 case LeadershipChecked checked -> onLeadershipChecked(checked);
                 case KeepAliveChecked checked -> requests.onKeepAliveChecked(checked);
                 case TimeToLiveChecked checked -> requests.onTimeToLiveChecked(checked);
@@ -268,9 +279,16 @@ public final class Lessor extends AbstractTimerBehavior<Lessor.Command> {
             if (!member.status().isLeader()) rejectParked(EtcdError.LEADER_CHANGED);
             return;
         }
+        if (!timers.isTimerActive(new ReadClock())) onReadClock();
         leadership.detectStall();
         if (leadership.isConfirmed()) expireAndCheckpoint();
         else leadership.confirm();
+    }
+
+    private void onReadClock() {
+        leadership.nowMillis();
+        var leases = leadership.leases();
+        if (leases != null && !leases.all().isEmpty()) timers.startSingleTimer(new ReadClock(), clockInterval);
     }
 
     private void onLeadershipChecked(LeadershipChecked checked) {

@@ -57,6 +57,17 @@ class LessorExpiryTest {
     }
 
     @Test
+    void shortPausesDelayEachTick_leaseExpiresOnTime() {
+        fixture.grant(1, 5);
+        fixture.advance(LessorFixture.SETTINGS.tick());
+        for (int i = 0; i < 30; i++) {
+            fixture.stall(Duration.ofMillis(100));
+            fixture.letTimerRun(Duration.ofMillis(100));
+        }
+        assertFalse(fixture.exists(1));
+    }
+
+    @Test
     void everyTickIsLate_leaseStillExpires() { // spec L-5, L-13
         fixture.grant(1, 5);
         for (int i = 0; i < 12; i++) {
