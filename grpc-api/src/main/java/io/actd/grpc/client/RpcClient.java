@@ -148,14 +148,20 @@ public final class RpcClient implements AutoCloseable {
         return response;
     }
 
+    /** Sends a unary request without waiting for its response. The caller must close the call. */
+    public <Q, R> RpcStream<Q, R> start(MethodDescriptor<Q, R> method, Q request) {
+        var call = open(method, settings.callTimeout);
+        call.send(request, true);
+        return call;
+    }
+
     /** Sends {@code count} requests, {@code inFlight} at a time. Waits for all responses, and returns the last one. */
     public <Q, R> R callMany(MethodDescriptor<Q, R> method, IntFunction<Q> request, int count, int inFlight) {
         var running = new ArrayDeque<RpcStream<Q, R>>();
         try {
             for (int sent = 0; ; ) {
                 while (sent < count && running.size() < inFlight) {
-                    running.add(open(method, settings.callTimeout));
-                    running.getLast().send(request.apply(sent++), true);
+                    running.add(start(method, request.apply(sent++)));
                 }
                 var response = response(running.getFirst(), settings.callTimeout);
                 running.removeFirst();

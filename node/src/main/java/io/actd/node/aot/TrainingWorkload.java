@@ -21,10 +21,12 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,20 +37,29 @@ import org.jspecify.annotations.Nullable;
 final class TrainingWorkload {
     private static final int KEYS = 256;
     private static final int IN_FLIGHT = 32;
+
+    /** More than one frame of HTTP/2. */
+    private static final int LARGE_VALUE_BYTES = 20_000;
+
+    /** Too short for a burst of writes. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(40);
+
     private static final String OBJECTS = "objects/";
     private static final String OBJECTS_END = "objects0";
 
     private final RpcClient client;
     private final RpcClient tls;
     private final ByteString object;
+    private final ByteString largeValue;
     private final RpcStream<WatchRequest, WatchResponse> watch;
 
     TrainingWorkload(RpcClient client, RpcClient tls) {
         this.client = client;
         this.tls = tls;
-        var bytes = new byte[4096];
+        var bytes = new byte[LARGE_VALUE_BYTES];
         new SplittableRandom(0).nextBytes(bytes);
-        this.object = ByteString.copyFrom(bytes);
+        this.largeValue = ByteString.copyFrom(bytes);
+        this.object = largeValue.substring(0, 4096);
         this.watch = watchObjects(client, 0);
         Thread.ofPlatform().daemon().start(() -> {
             try {
@@ -99,6 +110,8 @@ final class TrainingWorkload {
             while (Objects.requireNonNull(next(history)).getEventsCount() == 0) {}
         }
         useLease();
+        client.callMany(KVGrpc.getPutMethod(), this::putLarge, IN_FLIGHT, 4);
+        overload();
         client.call(
                 KVGrpc.getDeleteRangeMethod(),
                 DeleteRangeRequest.newBuilder().setKey(objectKey(0)).build());
@@ -128,6 +141,32 @@ final class TrainingWorkload {
                 number -> list.setKey(objectKey(number)).build(),
                 4,
                 2);
+    }
+
+    /** Makes the member reject calls. It would otherwise compile its busiest code again when it has the least time. */
+    private void overload() {
+        var usual = client.settings();
+        var settings =
+                new RpcClient.Settings(usual.endpoints(), usual.tls(), usual.dialTimeout(), SHORT_TIMEOUT, "", "", "");
+        try (var impatient = new RpcClient(settings)) {
+            var calls = IntStream.range(0, 2 * KEYS)
+                    .mapToObj(number -> impatient.start(KVGrpc.getPutMethod(), put(number % KEYS)))
+                    .toList();
+            for (var call : calls) {
+                try (call) {
+                    next(call);
+                } catch (RpcException e) {
+                    // most of them are too late
+                }
+            }
+        }
+    }
+
+    private PutRequest putLarge(int number) {
+        return PutRequest.newBuilder()
+                .setKey(objectKey(number))
+                .setValue(largeValue)
+                .build();
     }
 
     private void useLease() {
