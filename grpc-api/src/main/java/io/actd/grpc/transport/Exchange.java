@@ -5,6 +5,7 @@ import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Caller;
 import io.actd.requests.ClientType;
+import io.actd.requests.GrpcStatus;
 import io.actd.requests.Limit;
 import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
@@ -198,8 +199,13 @@ abstract class Exchange {
         lifetime.releaseAdmitted();
         admitted.recordUnserved(true);
         var status = reason.status();
-        var response = GrpcResponses.failed(status);
-        respond(admitted.head.isGrpc() ? response : Exchanges.withRetryHint(response.withStatus(429), status));
+        if (admitted.head.isGrpc()) respondWithStatus(status);
+        else respond(Exchanges.withRetryHint(GrpcResponses.failed(status).withStatus(429), status));
+    }
+
+    /** Sends a gRPC response that has only trailers. */
+    void respondWithStatus(GrpcStatus status) {
+        respond(GrpcResponses.failed(status));
     }
 
     /** Calls the handler, and sends its response. A large request is decoded outside the event loop. */

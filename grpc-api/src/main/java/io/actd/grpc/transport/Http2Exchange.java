@@ -9,6 +9,7 @@ import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 import com.google.common.collect.Iterables;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.grpc.rpc.GrpcResponses;
+import io.actd.requests.GrpcStatus;
 import io.actd.requests.Limit;
 import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
@@ -26,6 +27,8 @@ import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import scala.Tuple2;
@@ -44,6 +47,9 @@ final class Http2Exchange extends Exchange {
     /** HPACK finds these strings in its table without hashing them again. */
     private static final Http2Headers GRPC_OK =
             ReadOnlyHttp2Headers.trailers(false, AsciiString.cached("grpc-status"), AsciiString.cached("0"));
+
+    /** An overloaded member rejects most calls. Their few statuses differ only in a rounded retry hint. */
+    private static final Map<GrpcStatus, Http2Headers> REJECTIONS = new ConcurrentHashMap<>();
 
     /** How far a client may send ahead of the handler's reading, beyond the initial window. */
     private static final int STREAM_WINDOW_BYTES = 192 << 10;
@@ -136,10 +142,23 @@ final class Http2Exchange extends Exchange {
         if (!last && GrpcResponses.isGrpc(response) && !Iterables.any(response.getHeaders(), Exchange::isSent)) {
             return handler.encoder().writeHeaders(context, stream.id(), GRPC_HEADERS, 0, false, context.newPromise());
         }
+        return handler.encoder().writeHeaders(context, stream.id(), headers(response), 0, last, context.newPromise());
+    }
+
+    private static Http2Headers headers(HttpResponse response) {
         var headers = new DefaultHttp2Headers(false)
-                .status(Integer.toString(response.status().intValue()));
-        forEachHeader(response, (name, value) -> headers.add(name.toLowerCase(Locale.ROOT), value));
-        return handler.encoder().writeHeaders(context, stream.id(), headers, 0, last, context.newPromise());
+                .status(AsciiString.of(Integer.toString(response.status().intValue())));
+        forEachHeader(
+                response,
+                (name, value) -> headers.add(AsciiString.of(name.toLowerCase(Locale.ROOT)), AsciiString.of(value)));
+        return headers;
+    }
+
+    @Override
+    void respondWithStatus(GrpcStatus status) {
+        if (isClosed()) return;
+        var headers = REJECTIONS.computeIfAbsent(status, absent -> headers(GrpcResponses.failed(status)));
+        sender.finish(handler.encoder().writeHeaders(context, stream.id(), headers, 0, true, context.newPromise()));
     }
 
     @Override

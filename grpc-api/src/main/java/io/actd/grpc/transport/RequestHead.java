@@ -61,6 +61,7 @@ final class RequestHead {
     private final @Nullable CharSequence authority;
     private final List<HttpHeader> headers = new ArrayList<>();
     private String contentType = "";
+    private final boolean isGrpc;
     private int sizeBytes;
 
     RequestHead(
@@ -82,6 +83,9 @@ final class RequestHead {
                 contentType = field.getValue().toString();
             }
         }
+        this.isGrpc = contentType.startsWith(GRPC_TYPE)
+                && (contentType.length() == GRPC_TYPE.length()
+                        || "+;".indexOf(contentType.charAt(GRPC_TYPE.length())) >= 0);
     }
 
     int sizeBytes() {
@@ -157,9 +161,7 @@ final class RequestHead {
     }
 
     boolean isGrpc() {
-        return contentType.startsWith(GRPC_TYPE)
-                && (contentType.length() == GRPC_TYPE.length()
-                        || "+;".indexOf(contentType.charAt(GRPC_TYPE.length())) >= 0);
+        return isGrpc;
     }
 
     /** Builds a gRPC request. Uses Scala's constructor, because each method of the Java API would copy the request. */

@@ -224,7 +224,8 @@ final class ResponseSender implements ResponseSink {
         return Unpooled.wrappedBuffer(Iterables.toArray(bytes.getByteBuffers(), ByteBuffer.class));
     }
 
-    private void finish(ChannelFuture written) {
+    /** Ends the response with this last write. */
+    void finish(ChannelFuture written) {
         written.addListener(done -> {
             releaseHandlerMemory();
             complete = true;

@@ -10,13 +10,15 @@ public final class OverloadException extends RuntimeException {
     private final Duration retryAfter;
 
     /**
-     * Creates an exception whose retry hint is half of the wait, but between 50 ms and 2 s.
+     * Creates an exception whose retry hint is half of the wait, but between 50 ms and 2 s. It is rounded down to 50
+     * ms, so that HTTP/2 can compress the responses to a flood.
      *
      * @param waitNanos how long the task has waited, or would have to
      */
     public OverloadException(long waitNanos) {
         super(null, null, false, false);
-        this.retryAfter = Duration.ofNanos(Math.clamp(waitNanos / 2, MIN_RETRY_NANOS, MAX_RETRY_NANOS));
+        long nanos = Math.clamp(waitNanos / 2, MIN_RETRY_NANOS, MAX_RETRY_NANOS);
+        this.retryAfter = Duration.ofNanos(nanos - nanos % MIN_RETRY_NANOS);
     }
 
     /** Returns how long the client should wait before it sends the request again. */
