@@ -73,6 +73,7 @@
     <!-- pekko-grpc and grpc-java are built for 3 -->
     <leveldbjni.version>1.8</leveldbjni.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <lz4.version>1.17.1</lz4.version>
     <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -378,6 +379,11 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>

@@ -15,11 +15,16 @@
     <attribute name="os" description="as Netty calls it"/>
     <attribute name="arch" description="as Netty calls it"/>
     <attribute name="storage" description="the files of the storage engines"/>
+    <attribute name="lz4" description="the directory of the platform in the jar of LZ4"/>
     <sequential>
       <delete dir="target/@{platform}"/>
       <copy todir="target/@{platform}/lib/actd">
         <fileset dir="target/all-platforms" includes="@{storage} native/*_epoll_@{arch}.${suffix.@{os}} lib/*-@{os}-@{arch}.jar"/>
       </copy>
+      <unzip src="target/stage/lib/actd/lib/lz4-java-${lz4.version}.jar" dest="target/@{platform}/lib/actd/native">
+        <patternset includes="**/@{lz4}/liblz4-java.*"/>
+        <flattenmapper/>
+      </unzip>
       <dated-zip destfile="target/@{platform}/lib/actd/lib/${grpc.jar}">
         <zipfileset src="target/all-platforms/lib/${grpc.jar}" excludes="META-INF/native/**"/>
         <restrict>
@@ -70,10 +75,10 @@
   <target name="archives" depends="stage">
     <delete dir="${release.directory}"/>
     <copy file="target/bom.json" tofile="${prefix}.cdx.json"/>
-    <archive platform="linux-amd64" os="linux" arch="x86_64" storage="native/*-linux64* native/libleveldbjni.so"/>
-    <archive platform="linux-arm64" os="linux" arch="aarch_64" storage="native/*-linux-aarch64*"/>
-    <archive platform="darwin-amd64" os="osx" arch="x86_64" storage="native/*-osx-x86_64*"/>
-    <archive platform="darwin-arm64" os="osx" arch="aarch_64" storage="native/*-osx-arm64*"/>
+    <archive platform="linux-amd64" os="linux" arch="x86_64" storage="native/*-linux64* native/libleveldbjni.so" lz4="linux/amd64"/>
+    <archive platform="linux-arm64" os="linux" arch="aarch_64" storage="native/*-linux-aarch64*" lz4="linux/aarch64"/>
+    <archive platform="darwin-amd64" os="osx" arch="x86_64" storage="native/*-osx-x86_64*" lz4="darwin/x86_64"/>
+    <archive platform="darwin-arm64" os="osx" arch="aarch_64" storage="native/*-osx-arm64*" lz4="darwin/aarch64"/>
     <tar destfile="${prefix}.tgz" compression="gzip"><fileset dir="target/stage/deploy/helm"><type type="file"/></fileset></tar>
   </target>
 

@@ -234,7 +234,7 @@
               <silent>true</silent>
             </configuration>
           </execution>
-          <!-- Otherwise every start unpacks the storage engine and, under systemd, the epoll transport into the temporary directory, which may be read-only. -->
+          <!-- Otherwise every start unpacks the storage engine, LZ4 and, under systemd, the epoll transport into the temporary directory, which may be read-only. -->
           <execution>
             <id>native</id>
             <goals>
@@ -245,8 +245,8 @@
               <outputDirectory>${dist}/native</outputDirectory>
               <!-- A marker makes Maven skip the unpacking, so a rebuild must delete it together with the files. -->
               <markersDirectory>${dist}/markers</markersDirectory>
-              <includeArtifactIds>leveldbjni-linux64,rocksdbjni,grpc-netty-shaded</includeArtifactIds>
-              <includes>**/libleveldbjni.so,librocksdbjni-linux64*,librocksdbjni-linux-aarch64*,librocksdbjni-osx-*,**/*_native_epoll_*.so</includes>
+              <includeArtifactIds>leveldbjni-linux64,rocksdbjni,lz4-java,grpc-netty-shaded</includeArtifactIds>
+              <includes>**/libleveldbjni.so,librocksdbjni-linux64*,librocksdbjni-linux-aarch64*,librocksdbjni-osx-*,**/*_native_epoll_*.so,**/linux/${os.arch}/liblz4-java.so,**/darwin/${os.arch}/liblz4-java.dylib</includes>
               <fileMappers>
                 <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
               </fileMappers>

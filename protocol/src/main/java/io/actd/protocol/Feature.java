@@ -32,7 +32,13 @@ public enum Feature {
      * A follower resends its proposals when the leader asks for that, so the leader may ignore them until then. A
      * resent batch may lack its first command.
      */
-    REQUESTED_RESEND(16, "0.6.0");
+    REQUESTED_RESEND(16, "0.6.0"),
+
+    /**
+     * A member compresses the values in its blob files (ADR 19). Its peers do not notice that, but it could not be
+     * rolled back afterwards.
+     */
+    COMPRESSED_VALUES(17, "0.6.0");
 
     private final int level;
     private final String since;

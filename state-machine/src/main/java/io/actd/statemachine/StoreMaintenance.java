@@ -55,7 +55,7 @@ public record StoreMaintenance(StateView view) {
         return view.readTables(state -> state.backend.flushedView());
     }
 
-    /** Returns the physical size in bytes (spec MT-9). */
+    /** Returns the physical size in bytes (spec MT-9), as it would be without compression. */
     public long dbSizeBytes() {
         return view.store().space().sizeBytes();
     }

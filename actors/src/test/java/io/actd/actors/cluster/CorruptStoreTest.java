@@ -151,7 +151,12 @@ class CorruptStoreTest {
     }
 
     private static String large(String key) {
-        return ("value of " + key).repeat(100);
+        return marker(key).repeat(100);
+    }
+
+    /** Compression keeps the first occurrence of this text in a value as it is. */
+    private static String marker(String key) {
+        return "value of " + key + ";";
     }
 
     private static void stop(TestCluster cluster, List<TestMember> members) {
@@ -183,7 +188,7 @@ class CorruptStoreTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             for (var member : cluster.all()) ok(member.put("k" + member.id, large("k" + member.id)));
             stop(cluster, cluster.all());
-            for (var member : cluster.all()) member.flipBitIn(large("k" + member.id));
+            for (var member : cluster.all()) member.flipBitIn(marker("k" + member.id));
             cluster.all().forEach(TestMember::start);
             for (var member : cluster.all()) {
                 member.awaitEvents(1, MemberEvent.RecordsRepaired.class);
@@ -198,7 +203,7 @@ class CorruptStoreTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             for (var key : List.of("lost", "kept")) ok(cluster.leader().put(key, large(key)));
             stop(cluster, cluster.all());
-            for (var member : cluster.all()) member.flipBitIn(large("lost"));
+            for (var member : cluster.all()) member.flipBitIn(marker("lost"));
             cluster.all().forEach(TestMember::start);
             var leader = cluster.leader();
             leader.awaitEvents(1, MemberEvent.RecordsLost.class);
@@ -217,7 +222,7 @@ class CorruptStoreTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             ok(cluster.leader().put("k", large("k")));
             stop(cluster, cluster.all());
-            for (var member : cluster.all()) member.flipBitIn(large("k"));
+            for (var member : cluster.all()) member.flipBitIn(marker("k"));
             cluster.all().forEach(TestMember::start);
             var leader = cluster.leader();
             leader.awaitEvents(1, MemberEvent.RecordsLost.class);
@@ -238,7 +243,7 @@ class CorruptStoreTest {
             ok(cluster.leader().put("k", large("k")));
             var lagging = cluster.follower();
             stop(cluster, List.of(lagging));
-            lagging.flipBitIn(large("k"));
+            lagging.flipBitIn(marker("k"));
             ok(compare(cluster.leader(), "k", large("k")));
             compact(cluster.leader());
             cluster.awaitAll(
@@ -269,7 +274,7 @@ class CorruptStoreTest {
             for (var member : damaged) {
                 member.stop();
                 cluster.network.close(member.id);
-                member.flipBitIn(large("k"));
+                member.flipBitIn(marker("k"));
             }
             damaged.forEach(TestMember::start);
             for (var member : damaged) {
@@ -288,7 +293,7 @@ class CorruptStoreTest {
             assertEquals(value, damaged.valueOf("k"));
             damaged.stop();
             cluster.network.close(damaged.id);
-            damaged.flipBitIn(large("k"));
+            damaged.flipBitIn(marker("k"));
             var checks = new AtomicInteger();
             var late = ConcurrentHashMap.<Long>newKeySet();
             cluster.network.drop(

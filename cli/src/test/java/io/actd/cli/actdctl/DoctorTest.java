@@ -212,7 +212,7 @@ class DoctorTest {
         m(1).stop();
         var blobs = m(1).dataDir.resolve("member/snap/db-0000000000000000/blobs/0000000000000001.blob");
         var content = Files.readAllBytes(blobs);
-        content[500] ^= 1;
+        content[content.length / 2] ^= 1;
         Files.write(blobs, content);
         TestCluster.start(List.of(m(1)), Map.of());
         follow("damaged-records", sees("Without an intact copy on any member: 1"));

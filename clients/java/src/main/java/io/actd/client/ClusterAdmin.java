@@ -37,7 +37,7 @@ public final class ClusterAdmin {
      * @param leaderId 0 if it knows no leader
      * @param revision the revision of its store
      * @param raftIndex its commit index
-     * @param dbSizeBytes the size of its store on disk, which counts against the quota
+     * @param dbSizeBytes the size of its store before compression, which counts against the quota
      * @param dbSizeInUseBytes the part of that size that defragmentation cannot free
      * @param errors active alarms and other problems; empty for a healthy member
      */

@@ -20,6 +20,7 @@ import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -64,7 +65,8 @@ final class Model {
 
     /** The text with which a value or the name of a user begins, and by which it is found in a file. */
     static String marker(String type, int round, int number) {
-        return "<" + type + " " + round + " " + number + ">";
+        // The capitals occur in no key, so compression keeps the first marker of a value as it is.
+        return "<" + type.toUpperCase(Locale.ROOT) + " " + round + " " + number + ">";
     }
 
     /** The last round, which is in the logs of the engine. */

@@ -17,8 +17,10 @@ import io.actd.testkit.fault.Scenarios;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,7 +28,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** No other member can repair what the only member loses. */
 @Tag("slow")
 class SingleMemberFaultsIT {
-    private static final String FILLING = "v".repeat(128 << 10);
+    /** LZ4 finds no repetitions in it, so it reaches the blob files at its full length. */
+    private static final String FILLING = new Random(1)
+            .ints(128 << 10, '!', '~')
+            .mapToObj(Character::toString)
+            .collect(Collectors.joining());
 
     @RegisterExtension
     static final ClusterExtension CLUSTER = ClusterExtension.perTest();

@@ -82,7 +82,7 @@ record MemberGauges(MetricRegistry registry, MemberApi member) {
                 "etcd_debugging_mvcc_total_put_size_in_bytes",
                 "Total size of the keys and values put.",
                 () -> store().operations().get(Count.PUT_BYTES));
-        registry.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", () -> member.state()
+        registry.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the store before compression.", () -> member.state()
                 .maintenance()
                 .dbSizeBytes());
         registry.gauge(

@@ -85,7 +85,10 @@ public interface Backend extends AutoCloseable {
         return 0;
     }
 
-    /** Returns the bytes that records take on disk, including deleted ones. The value may be about a second old. */
+    /**
+     * Returns the bytes that records would take on disk without compression, including deleted ones. The value may be
+     * about a second old.
+     */
     long sizeBytes();
 
     /**
@@ -95,7 +98,7 @@ public interface Backend extends AutoCloseable {
     void reclaim(Bucket bucket, byte[] from, byte[] to);
 
     /**
-     * The space in blob files.
+     * The space in blob files, as it would be without compression.
      *
      * @param garbageBytes the part of {@code sizeBytes} that holds deleted values and was not worth freeing
      */

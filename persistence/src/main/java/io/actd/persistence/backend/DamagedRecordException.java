@@ -1,6 +1,7 @@
 package io.actd.persistence.backend;
 
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,19 +11,17 @@ import org.jspecify.annotations.Nullable;
 public final class DamagedRecordException extends CorruptStoreException {
     private static final long serialVersionUID = 1L;
 
-    private final byte[] value;
-    private final int crc;
+    private final transient Supplier<byte @Nullable []> corrected;
     private boolean lost;
 
     /**
      * Creates the exception for a value in this file.
      *
-     * @param value what the file has instead of the value with this CRC-32C; empty if it cannot be read
+     * @param corrected computes {@link #withBitFlippedBack}
      */
-    public DamagedRecordException(Path file, String detail, byte[] value, int crc) {
+    public DamagedRecordException(Path file, String detail, Supplier<byte @Nullable []> corrected) {
         super(file, detail);
-        this.value = value;
-        this.crc = crc;
+        this.corrected = corrected;
     }
 
     /** Returns true if no member has an intact copy. Otherwise a repair may still succeed. */
@@ -41,10 +40,6 @@ public final class DamagedRecordException extends CorruptStoreException {
      * faults looks like a single bit.
      */
     public byte @Nullable [] withBitFlippedBack() {
-        long bit = Checksum.findFlippedBit(crc, Checksum.of(value), value.length);
-        if (bit < 0) return null;
-        var corrected = value.clone();
-        corrected[(int) (bit / Byte.SIZE)] ^= (byte) (1 << (bit % Byte.SIZE));
-        return corrected;
+        return corrected.get();
     }
 }

@@ -18,8 +18,9 @@ public final class RecordBlock {
     /*
      * Each entry is encoded as the difference from the entry before it:
      *
-     *   entry    = flags:u8 [shape] changedKeyBytes valueBytes:varint crc:u32 [file:varint] [gap:varint]
+     *   entry    = flags:u8 [shape] changedKeyBytes value [file:varint] [gap:varint]
      *   shape    = keyBytes:varint firstChangedByte:varint changedBytes:varint
+     *   value    = valueBytes:varint crc:u32 [storedBytes:varint]
      *
      * The gap is the number of bytes between the previous value in the file and this one.
      */
@@ -29,7 +30,8 @@ public final class RecordBlock {
     private static final int IS_INLINE = 2;
     private static final int HAS_FILE = 4;
     private static final int HAS_GAP = 8;
-    private static final int MAX_ENTRY_BYTES = 1 + Integer.BYTES + 6 * Varints.MAX_BYTES;
+    private static final int IS_COMPRESSED = 16;
+    private static final int MAX_ENTRY_BYTES = 1 + Integer.BYTES + 7 * Varints.MAX_BYTES;
     /** A block that is read from the values themselves ends after this many of their bytes. */
     private static final int MAX_READ_BYTES = 1 << 20;
     /** This object, the headers of its arrays, its checksum, and its entry in a tree. */
@@ -150,6 +152,7 @@ public final class RecordBlock {
         private int firstChanged;
         private int changedBytes;
         private int valueBytes;
+        private int storedBytes;
         private int crc;
         private boolean inline;
         // The end of the last value that is in a file.
@@ -167,7 +170,8 @@ public final class RecordBlock {
             int to = nextKey.length;
             while (nextKey.length == key.length && to > from && key[to - 1] == nextKey[to - 1]) to--;
             boolean sameShape = nextKey.length == key.length && from == firstChanged && to - from == changedBytes;
-            int flags = (sameShape ? 0 : HAS_SHAPE) | locationFlags(pointer);
+            int flags =
+                    (sameShape ? 0 : HAS_SHAPE) | (pointer.isCompressed() ? IS_COMPRESSED : 0) | locationFlags(pointer);
 
             buffer.put((byte) flags);
             if ((flags & HAS_SHAPE) != 0) {
@@ -177,16 +181,21 @@ public final class RecordBlock {
             }
             putVarint(buffer.put(nextKey, from, to - from), pointer.length());
             buffer.putInt(pointer.crc());
+            if (pointer.isCompressed()) putVarint(buffer, pointer.storedBytes());
+            writeLocation(flags, pointer);
+            key = nextKey;
+            firstChanged = from;
+            changedBytes = to - from;
+        }
+
+        private void writeLocation(int flags, BlobPointer pointer) {
             if ((flags & HAS_FILE) != 0) {
                 putVarint(buffer, pointer.file());
                 file = pointer.file();
                 endOffset = 0;
             }
             if ((flags & HAS_GAP) != 0) putVarint(buffer, pointer.offset() - endOffset);
-            if (!pointer.isInline()) endOffset = (long) pointer.offset() + pointer.length();
-            key = nextKey;
-            firstChanged = from;
-            changedBytes = to - from;
+            if (!pointer.isInline()) endOffset = (long) pointer.offset() + pointer.storedBytes();
         }
 
         /** Returns the flags that say where a value is, relative to the end of the last one. */
@@ -210,13 +219,14 @@ public final class RecordBlock {
             else buffer.get(key, firstChanged, changedBytes);
             valueBytes = (int) readVarint(buffer);
             crc = buffer.getInt();
+            storedBytes = (flags & IS_COMPRESSED) != 0 ? (int) readVarint(buffer) : valueBytes;
             inline = (flags & IS_INLINE) != 0;
             if ((flags & HAS_FILE) != 0) {
                 file = readVarint(buffer);
                 endOffset = 0;
             }
             if ((flags & HAS_GAP) != 0) endOffset += readVarint(buffer);
-            if (!inline) endOffset += valueBytes;
+            if (!inline) endOffset += storedBytes;
             return true;
         }
 
@@ -240,7 +250,7 @@ public final class RecordBlock {
         public BlobPointer pointer() {
             return inline
                     ? new BlobPointer(BlobPointer.NO_FILE, 0, valueBytes, crc)
-                    : new BlobPointer(file, (int) (endOffset - valueBytes), valueBytes, crc);
+                    : new BlobPointer(file, (int) (endOffset - storedBytes), storedBytes, valueBytes, crc);
         }
     }
 }

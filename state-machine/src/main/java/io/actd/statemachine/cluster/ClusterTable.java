@@ -6,6 +6,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.buffer.BufferedBackend;
+import io.actd.persistence.backend.split.SplitBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * are derived from them (spec FM-68, FM-72, FM-73). Modified by the writer thread, readable from any thread.
  */
 public final class ClusterTable {
-    static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
+    static final byte[] CLUSTER_VERSION = SplitBackend.CLUSTER_VERSION;
     static final byte[] DOWNGRADE = RecordCodec.utf8("downgrade");
     static final byte[] CONF_STATE = RecordCodec.utf8("confState");
     private static final byte[] REMOVED = RecordCodec.utf8("removed");

@@ -35,7 +35,7 @@ public final class BlobBackend implements Backend {
      * The sizes that decide the layout. A store can be opened with any.
      *
      * @param minValueBytes smaller values stay in the database
-     * @param fileBytes a file ends with the value that reaches this size
+     * @param fileBytes a file ends with the value that reaches this size before compression
      * @param checkpointBytes see {@link CheckpointTarget#intervalBytes}
      */
     public record Sizes(int minValueBytes, int fileBytes, int checkpointBytes) {
@@ -73,6 +73,11 @@ public final class BlobBackend implements Backend {
         this.environment = environment;
         this.damage = database.damage();
         this.writer = files.new Writer(sizes.fileBytes);
+    }
+
+    /** Compresses the values that are written from now on, if they shrink. Compressed values can always be read. */
+    public void enableCompression() {
+        files.enableCompression();
     }
 
     @Override

@@ -71,7 +71,7 @@ final class BlobCollector {
         sizes.forEach((file, bytes) -> {
             long garbage = bytes - pointers.liveBytes(file);
             if (garbage >= minGarbage * bytes || (merges && isShort.test(bytes))) victims.add(file);
-            else remainingGarbageBytes += garbage;
+            else remainingGarbageBytes += Math.max(0, garbage);
         });
         bytesToCopy = victims.stream().mapToLong(pointers::liveBytes).sum();
         return victims;
@@ -137,7 +137,7 @@ final class BlobCollector {
             for (var remaining = values.iterator(); remaining.hasNext(); ) {
                 var value = remaining.next();
                 try {
-                    copies.add(writer.append(ByteBuffer.wrap(backend.read(value.getKey(), value.getValue(), reader))));
+                    copies.add(copy(value.getKey(), value.getValue(), reader));
                 } catch (DamagedRecordException e) {
                     remaining.remove(); // its file stays until the record is repaired or compacted
                 }
@@ -154,5 +154,13 @@ final class BlobCollector {
             }
             backend.store(batch, true);
         });
+    }
+
+    /** Returns the encoded pointer to a copy of a value. If the value is damaged, it waits for the repair. */
+    private byte[] copy(byte[] key, BlobPointer pointer, BlobFiles.Reader reader) {
+        var stored = reader.readStored(pointer);
+        return stored != null
+                ? writer.append(stored)
+                : writer.append(ByteBuffer.wrap(backend.read(key, pointer, reader)));
     }
 }

@@ -8,6 +8,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BlobPointer;
 import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.Compressor;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.Disk;
@@ -31,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The blob files of a store. Each is a concatenation of values, and is never written again once its writer has left it.
- * Thread-safe.
+ * The blob files of a store. Each is a concatenation of {@link StoredValue values}, and is never written again once its
+ * writer has left it. A file with compressed values ends with a {@link BlobFooter}. All sizes of files count the values
+ * with their uncompressed length. Thread-safe.
  */
 final class BlobFiles implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BlobFiles.class);
@@ -54,6 +56,7 @@ final class BlobFiles implements AutoCloseable {
     private final Path directory;
     private final Map<Long, Disk.DiskFile> open = new ConcurrentHashMap<>();
     private final AtomicLong sizeBytes = new AtomicLong();
+    private volatile boolean compresses;
     private volatile boolean closed;
 
     // Guarded by this.
@@ -76,7 +79,7 @@ final class BlobFiles implements AutoCloseable {
                 lastNumber = Long.parseUnsignedLong(matcher.group(1), 16);
                 var file = disk.openReadOnly(path(lastNumber));
                 open.put(lastNumber, file);
-                grow(lastNumber, file.size());
+                grow(lastNumber, BlobFooter.readValueBytes(file, lastNumber));
             }
         } catch (IOException e) {
             try (this) {
@@ -103,6 +106,11 @@ final class BlobFiles implements AutoCloseable {
         return new TreeMap<>(sizes);
     }
 
+    /** Makes all writers compress the values that shrink. */
+    void enableCompression() {
+        compresses = true;
+    }
+
     boolean isClosed() {
         return closed;
     }
@@ -122,9 +130,11 @@ final class BlobFiles implements AutoCloseable {
     boolean tryRead(BlobPointer pointer, ByteBuffer target) {
         var file = open.get(pointer.file());
         try {
-            return file != null
-                    && readUpTo(file, pointer.offset(), target) == pointer.length()
-                    && Checksum.of(target) == pointer.crc();
+            if (file == null || target.remaining() != pointer.length()) return false;
+            var bytes = pointer.isCompressed() ? ByteBuffer.allocate(pointer.storedBytes()) : target;
+            if (readUpTo(file, pointer.offset(), bytes) < pointer.storedBytes()) return false;
+            var stored = new StoredValue(pointer, bytes);
+            return pointer.isCompressed() ? stored.decompressTo(target) : stored.isIntact();
         } catch (IOException e) {
             return false;
         }
@@ -218,24 +228,49 @@ final class BlobFiles implements AutoCloseable {
 
         /** Returns a value, or throws {@link DamagedRecordException} unless it is intact. */
         byte[] read(BlobPointer pointer) {
-            var file = open.get(pointer.file());
-            if (file == null) throw damaged(pointer, "the file is missing", NO_BYTES);
             var buffered = readAhead(pointer);
-            if (buffered != null) return RecordCodec.copyOf(buffered);
-            var value = new byte[pointer.length()];
+            if (buffered != null) return toArray(buffered);
+            var stored = readUnverified(pointer);
+            var value = stored.value();
+            if (value != null) return toArray(value);
+            throw new DamagedRecordException(
+                    path(pointer.file()),
+                    "the value at byte " + pointer.offset() + " has a wrong checksum",
+                    stored::withBitFlippedBack);
+        }
+
+        /** Copies only a value that shares its array with others. */
+        private static byte[] toArray(ByteBuffer value) {
+            boolean fillsArray = value.arrayOffset() == 0 && value.remaining() == value.array().length;
+            return fillsArray ? value.array() : RecordCodec.copyOf(value);
+        }
+
+        /** Returns a value as it is stored, or null if it is damaged. */
+        @Nullable
+        StoredValue readStored(BlobPointer pointer) {
+            var buffered = readStoredAhead(pointer);
             try {
-                if (readUpTo(file, pointer.offset(), ByteBuffer.wrap(value)) < value.length) {
-                    throw damaged(pointer, "the file is truncated", NO_BYTES);
+                var stored = buffered != null ? buffered : readUnverified(pointer);
+                return stored.isIntact() ? stored : null;
+            } catch (DamagedRecordException e) {
+                return null;
+            }
+        }
+
+        private StoredValue readUnverified(BlobPointer pointer) {
+            var file = open.get(pointer.file());
+            if (file == null) throw unreadable(pointer, "the file is missing");
+            var bytes = ByteBuffer.allocate(pointer.storedBytes());
+            try {
+                if (readUpTo(file, pointer.offset(), bytes) < pointer.storedBytes()) {
+                    throw unreadable(pointer, "the file is truncated");
                 }
             } catch (IOException e) {
                 if (closed) throw failure(e);
-                throw damaged(
-                        pointer,
-                        "the value at byte " + pointer.offset() + " cannot be read: " + e.getMessage(),
-                        NO_BYTES);
+                throw unreadable(
+                        pointer, "the value at byte " + pointer.offset() + " cannot be read: " + e.getMessage());
             }
-            if (Checksum.of(value) == pointer.crc()) return value;
-            throw damaged(pointer, "the value at byte " + pointer.offset() + " has a wrong checksum", value);
+            return new StoredValue(pointer, bytes);
         }
 
         /** Like {@link #read}, but returns null for a damaged value. */
@@ -247,9 +282,8 @@ final class BlobFiles implements AutoCloseable {
             }
         }
 
-        private DamagedRecordException damaged(BlobPointer pointer, String detail, byte[] found) {
-
-            return new DamagedRecordException(path(pointer.file()), detail, found, pointer.crc());
+        private DamagedRecordException unreadable(BlobPointer pointer, String detail) {
+            return new DamagedRecordException(path(pointer.file()), detail, () -> null);
         }
 
         /**
@@ -258,6 +292,12 @@ final class BlobFiles implements AutoCloseable {
          */
         @Nullable
         ByteBuffer readAhead(BlobPointer pointer) {
+            var stored = readStoredAhead(pointer);
+            return stored == null ? null : stored.value();
+        }
+
+        private @Nullable StoredValue readStoredAhead(BlobPointer pointer) {
+            int length = pointer.storedBytes();
             var before = previous;
             previous = pointer;
             boolean follows = before != null
@@ -266,8 +306,8 @@ final class BlobFiles implements AutoCloseable {
                     && pointer.offset() - before.offset() <= MAX_READ_AHEAD_STEP_BYTES;
             sequentialReads = follows ? sequentialReads + 1 : 0;
             if (!follows) aheadBytes = 0;
-            if (sequentialReads < MIN_SEQUENTIAL_READS || pointer.length() > MAX_READ_AHEAD_STEP_BYTES) return null;
-            if (aheadBytes == 0 || pointer.offset() - aheadOffset + pointer.length() > aheadBytes) {
+            if (sequentialReads < MIN_SEQUENTIAL_READS || length > MAX_READ_AHEAD_STEP_BYTES) return null;
+            if (aheadBytes == 0 || pointer.offset() - aheadOffset + length > aheadBytes) {
                 if (ahead.length == 0) ahead = new byte[READ_AHEAD_BYTES];
                 aheadOffset = pointer.offset();
                 var file = open.get(pointer.file());
@@ -277,10 +317,9 @@ final class BlobFiles implements AutoCloseable {
                     previous = null; // the fault may be in another value
                     return null;
                 }
-                if (aheadBytes < pointer.length()) return null;
+                if (aheadBytes < length) return null;
             }
-            var value = ByteBuffer.wrap(ahead, pointer.offset() - aheadOffset, pointer.length());
-            return Checksum.of(value) == pointer.crc() ? value : null;
+            return new StoredValue(pointer, ByteBuffer.wrap(ahead, pointer.offset() - aheadOffset, length));
         }
 
         /** Returns another reader that keeps the same files. */
@@ -304,11 +343,18 @@ final class BlobFiles implements AutoCloseable {
     /** Appends values to new files. Not thread-safe, and unusable after a failure. */
     final class Writer {
         private final int fileBytes;
+        private final Compressor compressor = new Compressor();
+        /** Has room for a footer after its limit. */
         private ByteBuffer buffer = ByteBuffer.allocate(0);
+
         private Disk.@Nullable DiskFile file;
         private long number;
         private int written;
         private int synced;
+        private boolean needsFooter;
+        // The uncompressed length of the values in the current file, and the part of it that the sizes include.
+        private int valueBytes;
+        private int countedBytes;
 
         /** The last sync that was started. It covers {@link #synced} bytes once it has succeeded. */
         private Future<?> syncing = CompletableFuture.completedFuture(null);
@@ -319,20 +365,47 @@ final class BlobFiles implements AutoCloseable {
 
         /** Returns the encoded pointer, which is valid after the next {@link #flush}. */
         byte[] append(ByteBuffer value) {
-            if (written + buffer.position() >= fileBytes) seal();
-            if (file == null) create();
-            var pointer = new BlobPointer(number, written + buffer.position(), value.remaining(), Checksum.of(value));
-            for (int done = 0; done < pointer.length(); ) {
-                if (!buffer.hasRemaining()) flush(false);
-                int length = Math.min(buffer.remaining(), pointer.length() - done);
-                buffer.put(value.slice(value.position() + done, length));
-                done += length;
+            int crc = Checksum.of(value);
+            var block = compresses ? compressor.compress(value) : null;
+            if (block == null || block.remaining() + StoredValue.TRAILER_BYTES >= value.remaining()) {
+                return append(value.remaining(), crc, value);
             }
+            return append(value.remaining(), crc, block, StoredValue.trailer(block, crc));
+        }
+
+        /** Like {@link #append(ByteBuffer)}, for an intact value from another file. A compressed one stays as it is. */
+        byte[] append(StoredValue stored) {
+            var pointer = stored.pointer();
+            return pointer.isCompressed()
+                    ? append(pointer.length(), pointer.crc(), stored.bytes())
+                    : append(stored.bytes());
+        }
+
+        private byte[] append(int length, int crc, ByteBuffer... parts) {
+            if (valueBytes >= fileBytes) seal();
+            if (file == null) create();
+            int offset = written + buffer.position();
+            for (var part : parts) put(part);
+            var pointer = new BlobPointer(number, offset, written + buffer.position() - offset, length, crc);
+            valueBytes += length;
+            needsFooter |= pointer.isCompressed();
             return pointer.encode();
         }
 
+        private void put(ByteBuffer bytes) {
+            for (int done = 0; done < bytes.remaining(); ) {
+                if (!buffer.hasRemaining()) flush(false);
+                int length = Math.min(buffer.remaining(), bytes.remaining() - done);
+                buffer.put(bytes.slice(bytes.position() + done, length));
+                done += length;
+            }
+        }
+
         private void create() {
-            if (buffer.capacity() == 0) buffer = ByteBuffer.allocateDirect(Math.min(IO_BYTES, fileBytes));
+            if (buffer.capacity() == 0) {
+                int bytes = Math.min(IO_BYTES, fileBytes);
+                buffer = ByteBuffer.allocateDirect(bytes + BlobFooter.BYTES).limit(bytes);
+            }
             try {
                 synchronized (BlobFiles.this) {
                     if (closed) throw new BackendClosedException();
@@ -352,11 +425,7 @@ final class BlobFiles implements AutoCloseable {
             var current = file;
             if (current == null) return;
             try {
-                int length = buffer.position();
-                if (length > 0) current.write(buffer.flip(), written);
-                buffer.clear();
-                written += length;
-                grow(number, length);
+                if (buffer.position() > 0) writeBuffer(current);
                 if (!sync && written - synced <= MAX_UNSYNCED_BYTES) return;
                 Uninterruptibles.getUninterruptibly(syncing);
                 if (!sync) syncing = current.startSync();
@@ -367,6 +436,19 @@ final class BlobFiles implements AutoCloseable {
             } catch (ExecutionException e) {
                 throw failure(new IOException(e.getMessage(), e));
             }
+        }
+
+        private void writeBuffer(Disk.DiskFile current) throws IOException {
+            int length = buffer.position();
+            int limit = buffer.limit();
+            if (needsFooter) {
+                BlobFooter.put(buffer.limit(buffer.capacity()), number, (long) written + length, valueBytes);
+            }
+            current.write(buffer.flip(), written);
+            buffer.clear().limit(limit);
+            written += length;
+            grow(number, valueBytes - countedBytes);
+            countedBytes = valueBytes;
         }
 
         /** Leaves the current file if it is one of these. */
@@ -380,6 +462,9 @@ final class BlobFiles implements AutoCloseable {
             file = null;
             written = 0;
             synced = 0;
+            needsFooter = false;
+            valueBytes = 0;
+            countedBytes = 0;
         }
     }
 }

@@ -47,7 +47,7 @@ final class PointerTable {
         return end == null || Arrays.compareUnsigned(key, end) < 0;
     }
 
-    /** Returns the bytes of a file to which pointers lead. The table must be complete. */
+    /** Returns the uncompressed length of the values in a file to which pointers lead. The table must be complete. */
     long liveBytes(long file) {
         return liveBytes.getOrDefault(file, 0L);
     }

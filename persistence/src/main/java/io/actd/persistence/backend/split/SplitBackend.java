@@ -14,6 +14,7 @@ import io.actd.persistence.backend.engine.LevelDbBackend;
 import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,10 +75,20 @@ public final class SplitBackend implements Backend {
      */
     public static final byte[] COMPACTION = RecordCodec.utf8("scheduledCompactRev");
 
+    /** The key of the cluster version in bucket {@code cluster}. */
+    public static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
+
+    /**
+     * This key in bucket {@code key} of the main database says that values may be compressed. It is written together
+     * with the first cluster version that allows that. Releases without compression refuse a store that has any such
+     * key below the watermark's. Their offline defragmentation would otherwise delete the compressed values as garbage.
+     */
+    private static final byte[] COMPRESSED = {(byte) 0xfe};
+
     private static final int DELETIONS_PER_WRITE = 10_000;
 
     /**
-     * The only record in bucket {@code key} of the main database.
+     * The last record in bucket {@code key} of the main database.
      *
      * @param newest the key of the newest committed revision
      * @param stored false if that record does not exist, for example after a compaction deleted it
@@ -198,7 +209,7 @@ public final class SplitBackend implements Backend {
         Backend revisions = null;
         try {
 
-            try (var own = main.scan(Bucket.KEY, FIRST, Watermark.KEY)) {
+            try (var own = main.scan(Bucket.KEY, FIRST, COMPRESSED)) {
                 if (own.next()) {
                     var reason = "the store in " + directory + " is older than actd " + ServerVersion.OLDEST_ACTD
                             + ", and is not supported: it has its revisions in the main database";
@@ -209,6 +220,7 @@ public final class SplitBackend implements Backend {
             var blobs = new BlobBackend(revisions, environment, directory, sizes);
             var database = revisions;
             revisions = blobs;
+            if (main.get(Bucket.KEY, COMPRESSED) != null) blobs.enableCompression();
             var store = new SplitBackend(directory, main, blobs, environment.failpoints(), sizes.checkpointBytes());
             if (store.watermark.stored && database.get(Bucket.KEY, store.watermark.newest) == null) {
                 throw new CorruptStoreException(directory.resolve(REVISIONS), "its newest revisions are missing");
@@ -294,9 +306,25 @@ public final class SplitBackend implements Backend {
 
         if (revisionsPart.mutations().stream().anyMatch(record -> record.value() == null)) addCompaction(revisionsPart);
 
+        boolean enablesCompression = mainPart.mutations().stream().anyMatch(SplitBackend::allowsCompression);
+        if (enablesCompression) mainPart.put(Bucket.KEY, COMPRESSED, new byte[0]);
+
         writeInOrder(revisionsPart, mainPart, sync);
+        if (enablesCompression) revisions.enableCompression();
         watermark = next;
         if (!readable.covers(next.newest)) readable = next;
+    }
+
+    private static boolean allowsCompression(WriteBatch.Mutation record) {
+        var value = record.value();
+        if (value == null || record.bucket() != Bucket.CLUSTER || !Arrays.equals(record.key(), CLUSTER_VERSION)) {
+            return false;
+        }
+        try {
+            return ServerVersion.parse(RecordCodec.text(value)).has(Feature.COMPRESSED_VALUES);
+        } catch (IllegalArgumentException e) {
+            return false; // the load of a received store reports its malformed records
+        }
     }
 
     /** Writes the revisions first, because the main database commits them. A sync covers the earlier writes too. */

@@ -70,7 +70,7 @@ public final class StoreSpace {
         return addedRecords.get() - removedRecords.get();
     }
 
-    /** Returns the size on disk plus the size of the write buffer, in bytes. */
+    /** Returns the size on disk, as it would be without compression, plus the size of the write buffer, in bytes. */
     public long sizeBytes() {
         return backend.sizeBytes();
     }

@@ -23,8 +23,10 @@ import io.actd.persistence.testkit.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -34,6 +36,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BlobBackendTest {
     private static final Path STORE = Path.of("/store");
@@ -43,11 +47,42 @@ final class BlobBackendTest {
     private final MemoryBackend database = new MemoryBackend();
     private final Random random = new Random(1);
     private final NavigableMap<Long, ByteString> model = new TreeMap<>();
+    private boolean compresses;
     private BlobBackend backend = open();
     private long lastKey;
 
     private BlobBackend open() {
-        return new BlobBackend(database, environment(), STORE, new BlobBackend.Sizes(50, 2000, 0));
+        return open(2000);
+    }
+
+    private BlobBackend open(int fileBytes) {
+        var opened = new BlobBackend(database, environment(), STORE, new BlobBackend.Sizes(50, fileBytes, 0));
+        if (compresses) opened.enableCompression();
+        return opened;
+    }
+
+    /** From now on, two of three values shrink and are compressed. */
+    private void compress(boolean enabled) {
+        compresses = enabled;
+        backend = open();
+    }
+
+    private void put(byte[] value) {
+        var batch = new WriteBatch();
+        backend.prepare(batch, RecordCodec.uint64(++lastKey), ByteBuffer.wrap(value));
+        backend.write(batch, true);
+        model.put(lastKey, ByteString.copyFrom(value));
+    }
+
+    private long blobValueBytes() {
+        return model.values().stream()
+                .mapToLong(ByteString::size)
+                .filter(size -> size >= 50)
+                .sum();
+    }
+
+    private long countedBytes() {
+        return backend.sizeBytes() - database.sizeBytes();
     }
 
     private void append(int count) {
@@ -55,6 +90,7 @@ final class BlobBackendTest {
         for (int i = 0; i < count; i++) {
             var value = new byte[random.nextInt(i % 20 == 19 ? 5000 : 400)];
             random.nextBytes(value);
+            if (compresses && i % 3 > 0) Arrays.fill(value, value.length / 4, value.length, (byte) i);
             batch.put(Bucket.KEY, RecordCodec.uint64(++lastKey), value);
         }
         backend.write(batch, true);
@@ -100,8 +136,10 @@ final class BlobBackendTest {
     }
 
     private void assertCollectsAllGarbage() {
-        assertEquals(backend.collectBlobs(true, () -> {}).sizeBytes(), disk.usedBytes());
-        assertTrue(disk.usedBytes()
+        long sizeBytes = backend.collectBlobs(true, () -> {}).sizeBytes();
+        if (compresses) assertTrue(disk.usedBytes() < sizeBytes * 3 / 4);
+        else assertEquals(sizeBytes, disk.usedBytes());
+        assertTrue(sizeBytes
                 <= 1.02 * model.values().stream().mapToLong(ByteString::size).sum());
         assertIntact();
     }
@@ -120,7 +158,77 @@ final class BlobBackendTest {
     }
 
     @Test
-    void writesAndDeletionsDuringACollection_areKept() {
+    void compressedValues_countWithTheirFullLengthAlsoAfterARestart() {
+        compress(true);
+        append(500);
+        long written = blobValueBytes();
+        assertTrue(disk.usedBytes() < written * 2 / 3);
+        delete(50);
+        assertEquals(written, countedBytes());
+        backend = open();
+        assertEquals(written, countedBytes());
+        assertIntact();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {50, 20_000, 1 << 20})
+    void value_isCompressedOnlyIfItShrinks(int length) {
+        compress(true);
+        var value = new byte[length];
+        random.nextBytes(value);
+        put(value);
+        assertEquals(length, disk.usedBytes());
+        put(new byte[length]);
+        assertTrue(disk.usedBytes() < length * 1.6);
+        assertIntact();
+    }
+
+    @Test
+    void valuesFromBeforeCompression_areReadAndThenCompressedByACollection() {
+        for (int i = 0; i < 100; i++) put(new byte[500 + i]);
+        compress(true);
+        assertIntact();
+        delete(50);
+        assertCollectsAllGarbage();
+    }
+
+    @Test
+    void anyFlippedBitOfACompressedValue_isFoundAndRepaired() throws IOException {
+        compress(true);
+        var value = "compressible".repeat(50).getBytes(StandardCharsets.UTF_8);
+        put(value);
+        var key = RecordCodec.uint64(lastKey);
+        long storedBytes = disk.usedBytes() - BlobFooter.BYTES;
+        while (backend.loadPointers()) {}
+        for (int bit = 0; bit < storedBytes * Byte.SIZE; bit++) {
+            assertTrue(backend.tryRead(key, ByteBuffer.allocateDirect(value.length)));
+            disk.flipBit(BLOBS.resolve(disk.list(BLOBS).getLast()), bit / Byte.SIZE, bit % Byte.SIZE);
+            assertFalse(backend.tryRead(key, ByteBuffer.allocate(value.length)));
+            assertArrayEquals(
+                    value,
+                    assertThrows(DamagedRecordException.class, this::assertIntact)
+                            .withBitFlippedBack());
+            assertEquals(1, backend.repair(copies(copy -> copy)));
+            assertIntact();
+        }
+    }
+
+    @Test
+    void damagedFooter_losesNoValueAndCountsTheSizeOnDisk() throws IOException {
+        compress(true);
+        put(new byte[1000]);
+        disk.flipBit(BLOBS.resolve(disk.list(BLOBS).getFirst()), (int) disk.usedBytes() - BlobFooter.BYTES, 3);
+        backend = open();
+        assertEquals(disk.usedBytes(), countedBytes());
+        assertIntact();
+        delete(100);
+        assertEquals(0, backend.collectBlobs(false, () -> {}).sizeBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writesAndDeletionsDuringACollection_areKept(boolean compressed) {
+        compress(compressed);
         append(500);
         delete(50);
         backend.collectBlobs(true, () -> {
@@ -130,9 +238,11 @@ final class BlobBackendTest {
         assertCollectsAllGarbage();
     }
 
-    @Test
-    void routineCollection_copiesOnlyFromFilesThatAreHalfGarbage() throws IOException {
-        backend = new BlobBackend(database, environment(), STORE, new BlobBackend.Sizes(50, 200_000, 0));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void routineCollection_copiesOnlyFromFilesThatAreHalfGarbage(boolean compressed) throws IOException {
+        compress(compressed);
+        backend = open(200_000);
         append(3000);
         delete(20);
         var files = disk.list(BLOBS);
@@ -146,8 +256,10 @@ final class BlobBackendTest {
         assertIntact();
     }
 
-    @Test
-    void writesWhileThePointersAreLoaded_areAllInTheTableWhichShrinksWithDeletions() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writesWhileThePointersAreLoaded_areAllInTheTableWhichShrinksWithDeletions(boolean compressed) {
+        compress(compressed);
         append(10_000);
         backend = open();
         while (backend.loadPointers()) {
@@ -161,9 +273,11 @@ final class BlobBackendTest {
         assertCollectsAllGarbage();
     }
 
-    @Test
-    void scanOfSmallValues_readsManyAtOnce() {
-        backend = new BlobBackend(database, environment(), STORE, new BlobBackend.Sizes(50, 200_000, 0));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void scanOfSmallValues_readsManyAtOnce(boolean compressed) {
+        compress(compressed);
+        backend = open(200_000);
         append(3000);
         delete(30);
         var reads = new AtomicInteger();
@@ -185,8 +299,10 @@ final class BlobBackendTest {
         assertEquals(0, disk.usedBytes());
     }
 
-    @Test
-    void powerLossAtAnyDiskOperation_losesNothingAndLeaksNothing() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void powerLossAtAnyDiskOperation_losesNothingAndLeaksNothing(boolean compressed) {
+        compress(compressed);
         for (int round = 0; round < 300; round++) {
             var left = new AtomicInteger(round);
             disk.onEveryOperation((operation, path) -> {
@@ -232,8 +348,10 @@ final class BlobBackendTest {
         return copies;
     }
 
-    @Test
-    void unreadableFile_readsContinueAfterTheRepair() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unreadableFile_readsContinueAfterTheRepair(boolean compressed) throws IOException {
+        compress(compressed);
         append(100);
         var file = BLOBS.resolve(disk.list(BLOBS).getFirst());
         disk.onEveryOperation((operation, path) -> {
@@ -262,15 +380,17 @@ final class BlobBackendTest {
         assertIntact();
     }
 
-    @Test
-    void damagedValue_doesNotStopACollectionAndIsForgottenWithItsRecord() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damagedValue_doesNotStopACollectionAndIsForgottenWithItsRecord(boolean compressed) throws IOException {
+        compress(compressed);
         append(500);
         delete(50);
         var file = BLOBS.resolve(disk.list(BLOBS).getFirst());
         try (var open = disk.open(file)) {
             open.writeZeros(0, open.size());
         }
-        long before = disk.usedBytes();
+        long before = countedBytes();
         assertTrue(backend.collectBlobs(true, () -> {}).sizeBytes() < before * 3 / 4);
         assertTrue(backend.damage().recordCount() > 0);
         delete(100);

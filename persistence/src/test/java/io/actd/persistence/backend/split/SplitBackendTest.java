@@ -1,6 +1,7 @@
 package io.actd.persistence.backend.split;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.backend.blob.BlobBackend;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.backend.engine.LevelDbBackend;
 import io.actd.persistence.backend.engine.StorageEngine;
@@ -21,6 +23,8 @@ import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.TestEnvironment;
 import io.actd.persistence.testkit.FailpointSchedule;
+import io.actd.protocol.Feature;
+import io.actd.protocol.ServerVersion;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -213,6 +217,57 @@ final class SplitBackendTest {
             assertEquals(70_000, (double) store.sizeBytes(), 1000);
             store.write(record, true);
             assertEquals(140_000, (double) store.sizeBytes(), 1000);
+        }
+    }
+
+    private static void setClusterVersion(Backend store, Feature feature) {
+        var batch = new WriteBatch();
+        batch.put(
+                Bucket.CLUSTER,
+                SplitBackend.CLUSTER_VERSION,
+                RecordCodec.utf8(ServerVersion.of(feature).toString()));
+        store.write(batch, true);
+    }
+
+    /** Writes a value that shrinks, and returns whether the blob files have grown by less than its length. */
+    private boolean compresses(Backend store, int number) throws IOException {
+        long before = blobFileBytes();
+        var batch = new WriteBatch();
+        batch.put(Bucket.KEY, new byte[] {(byte) number}, new byte[1000]);
+        store.write(batch, true);
+        return blobFileBytes() - before < 1000;
+    }
+
+    private long blobFileBytes() throws IOException {
+        var blobs = directory.resolve(BlobBackend.BLOBS);
+        long bytes = 0;
+        for (var name : environment.disk().list(blobs)) bytes += Files.size(blobs.resolve(name));
+        return bytes;
+    }
+
+    @Test
+    void clusterVersionThatAllowsCompression_enablesItAndLocksOutOlderReleases() throws IOException {
+        try (var store = open()) {
+            setClusterVersion(store, Feature.STANDBY);
+            assertFalse(compresses(store, 1));
+        }
+        assertFalse(isRefusedByOlderReleases());
+        try (var store = open()) {
+            assertFalse(compresses(store, 2));
+            setClusterVersion(store, Feature.COMPRESSED_VALUES);
+            assertTrue(compresses(store, 3));
+        }
+        assertTrue(isRefusedByOlderReleases());
+        try (var store = open()) {
+            assertTrue(compresses(store, 4));
+        }
+    }
+
+    /** Repeats the check with which 0.4.0 and 0.5.0 open a store. */
+    private boolean isRefusedByOlderReleases() {
+        try (var main = LevelDbBackend.open(directory, Clock.system(), environment.disk(), Optional.of(engine));
+                var records = main.scan(Bucket.KEY, FIRST, new byte[] {(byte) 0xff})) {
+            return records.next();
         }
     }
 

@@ -89,9 +89,9 @@ final class IndexCheckpointTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 20_000})
-    void startCompactionAndHash_readNoValues(int valueBytes) {
+    void startCompactionAndHash_readNoValues(int valueBytes) throws IOException {
         fill(valueBytes);
-        assertEquals(0, blobReads(member::crash));
+        assertEquals(files.disk.list(StoreFiles.BLOBS).size(), blobReads(member::crash)); // the footers
         assertEquals(0, blobReads(() -> member.hash(0)));
 
         put(member, 0, 100, valueBytes);
