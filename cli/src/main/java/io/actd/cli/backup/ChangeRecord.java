@@ -3,9 +3,11 @@ package io.actd.cli.backup;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.actd.extensions.backup.AppliedLog;
+import io.actd.persistence.backend.Compressor;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.extension.ReadLogResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -18,6 +20,9 @@ public record ChangeRecord(long millis, Message message) {
     static final int HEADER_BYTES = 13;
     static final int CHECKSUM_BYTES = 4;
     static final byte END = 0;
+    static final byte COMPRESSED_PAGE = 5;
+    /** A larger page is not compressed, so that a record cannot make its reader allocate more. */
+    static final int MAX_COMPRESSED_PAGE_BYTES = 16 << 20;
 
     static byte type(Message message) {
         return switch (message) {
@@ -34,9 +39,21 @@ public record ChangeRecord(long millis, Message message) {
                         "the backup is older than actd " + ServerVersion.OLDEST_ACTD + ", and is not supported");
             case 2 -> HashKVResponse.parseFrom(message);
             case 4 -> requireValidIds(ReadLogResponse.parseFrom(message));
+            case COMPRESSED_PAGE -> requireValidIds(ReadLogResponse.parseFrom(decompress(message)));
             default ->
                 throw new InvalidProtocolBufferException("unknown record type " + type + ", from a newer version");
         };
+    }
+
+    private static byte[] decompress(byte[] message) throws InvalidProtocolBufferException {
+        var block = ByteBuffer.wrap(message);
+        int length = block.remaining() < Integer.BYTES ? 0 : block.getInt();
+        if (length > 0
+                && length <= Math.min(MAX_COMPRESSED_PAGE_BYTES, (long) Compressor.MAX_RATIO * block.remaining())) {
+            var page = new byte[length];
+            if (Compressor.decompress(block, ByteBuffer.wrap(page))) return page;
+        }
+        throw new InvalidProtocolBufferException("a compressed page is malformed");
     }
 
     private static ReadLogResponse requireValidIds(ReadLogResponse page) throws InvalidProtocolBufferException {

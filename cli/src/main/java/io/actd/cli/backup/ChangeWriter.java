@@ -1,8 +1,8 @@
 package io.actd.cli.backup;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Message;
+import io.actd.persistence.backend.Compressor;
 import io.actd.persistence.environment.Platform;
+import io.actd.protocol.extension.ReadLogResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,7 +12,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a change file. The file has a temporary name until it has been finished and verified. If the process is killed
@@ -24,6 +23,7 @@ public final class ChangeWriter implements AutoCloseable {
     private final ChangeFile file;
     private final FileChannel channel;
     private final CRC32C crc;
+    private final Compressor compressor = new Compressor();
     private long bytes;
 
     /** @param crc checksum of the file's first {@code bytes} bytes */
@@ -67,17 +67,26 @@ public final class ChangeWriter implements AutoCloseable {
 
     /** Adds a record. It is durable only after {@link #force}. */
     public void append(ChangeRecord record) throws IOException {
-        append(ChangeRecord.type(record.message()), record.millis(), record.message());
+        var message = ByteBuffer.wrap(record.message().toByteArray());
+        boolean mayCompress = record.message() instanceof ReadLogResponse page
+                && page.getEntriesCount() > 0
+                && message.remaining() <= ChangeRecord.MAX_COMPRESSED_PAGE_BYTES;
+        var block = mayCompress ? compressor.compress(message) : null;
+        if (block == null) {
+            append(ChangeRecord.type(record.message()), record.millis(), message);
+        } else {
+            var length = ByteBuffer.allocate(Integer.BYTES).putInt(0, message.remaining());
+            append(ChangeRecord.COMPRESSED_PAGE, record.millis(), length, block);
+        }
     }
 
-    private void append(byte type, long millis, @Nullable Message message) throws IOException {
-        int messageBytes = message == null ? 0 : message.getSerializedSize();
+    private void append(byte type, long millis, ByteBuffer... message) throws IOException {
+        int messageBytes = 0;
+        for (var part : message) messageBytes += part.remaining();
         int checked = ChangeRecord.HEADER_BYTES + messageBytes;
         var record = new byte[checked + ChangeRecord.CHECKSUM_BYTES];
         var buffer = ByteBuffer.wrap(record).putInt(messageBytes).put(type).putLong(millis);
-        if (message != null) {
-            message.writeTo(CodedOutputStream.newInstance(record, ChangeRecord.HEADER_BYTES, messageBytes));
-        }
+        for (var part : message) buffer.put(part);
         crc.update(record, 0, checked);
         buffer.putInt(checked, (int) crc.getValue());
         write(buffer.rewind());
@@ -104,7 +113,7 @@ public final class ChangeWriter implements AutoCloseable {
 
     /** Appends the end record, syncs and verifies the file, and renames it to its final name, which it returns. */
     public Path finish(long millis) throws IOException {
-        append(ChangeRecord.END, millis, null);
+        append(ChangeRecord.END, millis);
         channel.force(true);
         var finished = file.finished();
         readAll(new ChangeFile(file.path(), file.time(), file.firstRevision(), true));

@@ -22,7 +22,8 @@
  *
  * <p>The messages are responses of the server. Type 4 is a {@code ReadLogResponse}, a page of the log. Each file begins
  * with an empty page that says where its entries begin. Type 2 is the {@code HashKVResponse} for the revision of a
- * snapshot. The types 1 and 3 are reserved.
+ * snapshot. Type 5 is a page that shrinks by compression: its uncompressed length as a u32, and an LZ4 block. The types
+ * 1 and 3 are reserved.
  */
 @NullMarked
 package io.actd.cli.backup;

@@ -4,15 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.actd.protocol.extension.ReadLogResponse;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ChangeFileTest {
     private static final Instant BEGUN = Instant.parse("2026-12-20T10:42:07Z");
@@ -96,6 +102,34 @@ class ChangeFileTest {
             Files.write(path, changed);
             assertThrows(IOException.class, this::lastRevision);
         }
+    }
+
+    @Test
+    void page_isCompressedOnlyIfItShrinks() throws IOException {
+        var noise = new byte[100_000];
+        new Random(1).nextBytes(noise);
+        var records = Stream.of(noise, new byte[noise.length])
+                .map(payload -> ReadLogResponse.Entry.newBuilder().setTerm(1).setPayload(ByteString.copyFrom(payload)))
+                .map(entry -> new ChangeRecord(
+                        0, ReadLogResponse.newBuilder().addEntries(entry).build()))
+                .toList();
+        Path path;
+        try (var file = BackupDirectory.createChangeFile(backup.createSeries(BEGUN.plusSeconds(1)), BEGUN, 1)) {
+            for (var record : records) file.append(record);
+            path = file.finish(0);
+        }
+        assertEquals(noise.length, (double) Files.size(path), 1000);
+        try (var reader = new ChangeReader(new ChangeFile(path, BEGUN, 1, true))) {
+            for (var record : records) assertEquals(record, reader.next());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 100, Integer.MAX_VALUE})
+    void compressedPageWithAWrongLength_isRejected(int length) {
+        var message = ByteBuffer.allocate(20).putInt(length).array();
+        var failure = assertThrows(IOException.class, () -> ChangeRecord.parse(ChangeRecord.COMPRESSED_PAGE, message));
+        assertEquals("a compressed page is malformed", failure.getMessage());
     }
 
     @Test

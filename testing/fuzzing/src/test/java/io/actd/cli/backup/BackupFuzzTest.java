@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.fuzzing.FuzzTarget;
@@ -33,11 +34,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class BackupFuzzTest extends FuzzTarget {
     private static final long FIRST_REVISION = 3;
-    private static final List<ChangeRecord> RECORDS = Stream.<Message>of(
-                    ReadLogResponse.getDefaultInstance(),
-                    HashKVResponse.getDefaultInstance(),
-                    ReadLogResponse.getDefaultInstance())
-            .map(type -> new ChangeRecord(1000, MessageGenerator.generate(type)))
+    private static final Message COMPRESSIBLE = ReadLogResponse.newBuilder()
+            .addEntries(ReadLogResponse.Entry.newBuilder().setTerm(1).setPayload(ByteString.copyFrom(new byte[200])))
+            .build();
+    private static final List<ChangeRecord> RECORDS = Stream.of(
+                    MessageGenerator.generate(ReadLogResponse.getDefaultInstance()),
+                    MessageGenerator.generate(HashKVResponse.getDefaultInstance()),
+                    MessageGenerator.generate(ReadLogResponse.getDefaultInstance()),
+                    COMPRESSIBLE)
+            .map(message -> new ChangeRecord(1000, message))
             .toList();
 
     private BackupDirectory backup;
