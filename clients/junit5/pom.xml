@@ -73,11 +73,15 @@
                 <delete dir="${bundle}"/>
                 <!-- The fixed flags of these members enable neither TLS nor a feature that calls other gRPC servers. -->
                 <copy todir="${bundle}">
-                  <fileset dir="${lib}" excludes="*-boringssl-static-* grpc-netty-shaded-* rocksdbjni-*" includes="*.jar"/>
+                  <fileset dir="${lib}" excludes="*-boringssl-static-* grpc-netty-shaded-* lz4-java-* rocksdbjni-*" includes="*.jar"/>
                 </copy>
                 <!-- Linux with glibc on x86-64 uses LevelDB. On the remaining platforms, the user adds the complete jar. -->
                 <zip destfile="${bundle}/rocksdbjni-${rocksdb.version}.jar" modificationtime="01/01/2000 12:00 PM">
                   <zipfileset includes="org/ *-linux-aarch64.so *-osx-arm64.jnilib *-win64.dll" src="${lib}/rocksdbjni-${rocksdb.version}.jar"/>
+                </zip>
+                <!-- LZ4's implementation in Java is fast enough for tests. -->
+                <zip destfile="${bundle}/lz4-java-${lz4.version}.jar" modificationtime="01/01/2000 12:00 PM">
+                  <zipfileset excludes="**/liblz4-java.*" src="${lib}/lz4-java-${lz4.version}.jar"/>
                 </zip>
                 <pathconvert pathsep="${line.separator}" property="index">
                   <sort>
