@@ -267,7 +267,9 @@ public final class Load {
      * Sends at least this many puts as fast as possible, spread over the members, and returns when all have completed.
      */
     public void sendBurst(int inFlight, int count, int valueBytes) {
-        var padding = ByteString.copyFrom(new byte[valueBytes]);
+        var noise = new byte[valueBytes]; // which fills a disk although the store compresses values
+        random.nextBytes(noise);
+        var padding = ByteString.copyFrom(noise);
         var burst = flood(inFlight, Await.TIMEOUT, requests -> PutRequest.newBuilder()
                 .setKey(EtcdClient.bytes("burst/" + requests.choose(BURST_KEYS)))
                 .setValue(requests.put().getValue().concat(padding))
