@@ -43,6 +43,9 @@ final class Follower extends Role {
      */
     private Message.@Nullable RequestVote ignoredPreVote;
 
+    /** The last append was not acknowledged; see {@link RaftState#isApplyingBacklog}. */
+    private boolean withholdsAcknowledgement;
+
     Follower(RaftState state, long leader, long transferTo) {
         super(state);
         this.leader = leader;
@@ -209,15 +212,22 @@ final class Follower extends Role {
         commitTo(Math.min(request.leaderCommit(), lastNew)); // §5.3: never beyond the last new entry
         announcedIndex = Math.max(announcedIndex, Math.min(received.announcedIndex(), lastNew));
         commitAnnounced();
-        // The commit does not depend on these entries. The leader's window stops it, and it asks again at each
-        // heartbeat.
-        if (lastNew < request.leaderCommit() && state.isApplyingBacklog()) return;
+        // These entries are committed without this member. Without an acknowledgement, the leader's window fills.
+        withholdsAcknowledgement = lastNew < request.leaderCommit() && state.isApplyingBacklog();
+        if (withholdsAcknowledgement) return;
         if (appended) {
             state.sendWhenDurable(
                     acceptance(request.from(), lastNew), lastNew); // the leader counts it towards the majority
         } else if (!received.notice()) {
             acknowledgeDurable(request.from(), lastNew);
         }
+    }
+
+    @Override
+    void onCompacted() {
+        if (!withholdsAcknowledgement || leader == 0 || state.isApplyingBacklog()) return;
+        withholdsAcknowledgement = false;
+        acknowledgeDurable(leader, state.commitIndex());
     }
 
     @Override

@@ -54,6 +54,7 @@ public final class Raft {
                 saveCommit =
                         true; // a snapshot record is valid only if the saved commit index has reached it (spec FM-29)
                 state.compact(compact, retainAfterIndex());
+                role.onCompacted();
             }
             case Event.LogRead read -> ifLeading(peers -> peers.onLogRead(read));
             case Event.Campaign campaign -> become(role.campaign());

@@ -18,8 +18,10 @@ final class RaftState {
      */
     private static final long MAX_CATCH_UP_BYTES = 256 << 10;
 
-    /** Enough entries to keep the state machine busy until the leader's next heartbeat. */
-    private static final long MAX_BACKLOG_BYTES = 16 << 20;
+    /** Enough entries to keep the state machine busy. More would live long enough to burden the garbage collector. */
+    private static final long MAX_BACKLOG_BYTES = 4 << 20;
+
+    private static final long MAX_BACKLOG_ELECTION_TIMEOUTS = 3;
 
     private final RaftConfig config;
     private final RandomGenerator random;
@@ -61,6 +63,9 @@ final class RaftState {
 
     /** [volatile] ticks for which this member starts no election; negative if it has not postponed one in this term. */
     private int postponedTicks = -1;
+
+    /** [volatile] ticks for which there has been a backlog, and {@link #storedIndex} has not advanced. */
+    private long backlogTicks;
 
     private HardState lastRequestedHardState;
 
@@ -156,10 +161,15 @@ final class RaftState {
 
     /**
      * Returns whether the log has so many entries which the store lacks that a member which catches up should get no
-     * more for now. It can write its WAL much faster than it can apply, and would hold the difference in memory.
+     * more for now. It can write its WAL much faster than it can apply, and would hold the difference in memory. A
+     * store that makes no progress does not count, because the majority may soon need this member's log.
      */
     boolean isApplyingBacklog() {
-        return !storeLost && log.sizeBytes() > Math.min(MAX_BACKLOG_BYTES, config.maxLogBytes() / 2);
+        return !storeLost && hasBacklog() && backlogTicks < MAX_BACKLOG_ELECTION_TIMEOUTS * config.electionTicks();
+    }
+
+    private boolean hasBacklog() {
+        return storedIndex < commitIndex && log.sizeBytes() > Math.min(MAX_BACKLOG_BYTES, config.maxLogBytes() / 2);
     }
 
     /** Returns the highest locally durable index. A leader counts itself towards a majority only up to here. */
@@ -206,6 +216,7 @@ final class RaftState {
 
     void tick() {
         if (postponedTicks > 0) postponedTicks--;
+        backlogTicks = hasBacklog() ? backlogTicks + 1 : 0;
     }
 
     long randomReadSequence() {
@@ -283,6 +294,7 @@ final class RaftState {
     void compact(Event.Compact compact, long retainAfterIndex) {
         long snapshotIndex = compact.snapshot().index();
         Invariant.check(snapshotIndex <= applyingIndex, "compact-only-applied", snapshotIndex, applyingIndex);
+        if (snapshotIndex > storedIndex) backlogTicks = 0;
         storedIndex = Math.max(storedIndex, snapshotIndex);
         if (snapshotIndex > log.start().index()) {
             long catchUpStart =

@@ -86,6 +86,9 @@ abstract sealed class Role permits Follower, Candidate, Leader {
     /** Lets a follower acknowledge an installed snapshot to its leader. */
     void onSnapshotInstalled() {}
 
+    /** More entries are durable in the store, and have left the log. */
+    void onCompacted() {}
+
     void drop(DropReason reason, List<Payload> payloads) {
         state.report(new ProposalDropped(state.self(), reason, payloads));
     }

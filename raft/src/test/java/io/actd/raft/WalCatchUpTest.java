@@ -110,8 +110,28 @@ class WalCatchUpTest {
         assertEquals(List.of(1L, 2L, 3L), node.committed());
         assertEquals(2, node.lastSent(Message.AppendEntriesResponse.class).matchIndex());
         node.on(new Event.Compact(new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), 0, 0));
-        node.receive(node.append(id(1, 3), 100));
         assertEquals(3, node.lastSent(Message.AppendEntriesResponse.class).matchIndex());
+    }
+
+    @Test
+    void storeOfAReplayingFollowerHangs_acknowledgesAfterAWhile() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(1, 0, 0), maxLogBytes(4 * ENTRY_BYTES));
+        node.receive(node.append(EntryId.ZERO, 100, 1, 1, 1));
+        for (int tick = 0; tick < 30; tick++) {
+            assertEquals(List.of(), node.sent(Message.AppendEntriesResponse.class));
+            node.tick(1).receive(node.append(id(1, 3), 100));
+        }
+        assertEquals(3, node.lastSent(Message.AppendEntriesResponse.class).matchIndex());
+    }
+
+    @Test
+    void onlyUncommittedEntriesAreInMemory_followerAcknowledgesAProbe() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(1, 0, 0), maxLogBytes(4 * ENTRY_BYTES));
+        node.receive(node.append(EntryId.ZERO, 1, 1, 1, 1, 1));
+        node.on(new Event.Compact(new SnapshotMetadata(1, 1, SingleNodeFixture.THREE), 0, 0))
+                .clearRecorded();
+        node.receive(node.append(id(1, 1), 100));
+        assertEquals(1, node.lastSent(Message.AppendEntriesResponse.class).matchIndex());
     }
 
     @Test
