@@ -39,7 +39,8 @@ public record RequestParser<M extends Message>(Parser<M> parser, int recursionLi
                 values.add(value);
                 return ByteString.EMPTY;
             });
-            if (rest.getSerializedSize() < length / 8) {
+            // Not the size of the rest, which lacks the fields that a later occurrence has replaced.
+            if (values.stream().mapToLong(ByteString::size).sum() > length - length / 8) {
                 var copied = parse(CodedInputStream.newInstance(rest.toByteArray()));
                 return replaceValues(copied, empty -> values.remove());
             }

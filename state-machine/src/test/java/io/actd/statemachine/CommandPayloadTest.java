@@ -9,6 +9,7 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.raft.Payload;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,22 @@ class CommandPayloadTest {
         txn.setSuccess(0, put("\0".repeat(20_000))).setFailure(1, put("\0".repeat(10_000)));
         assertEquals(txn.build(), decoded.getTxn());
         assertEquals(KEY, decoded.getClientRequestId());
+    }
+
+    @Test
+    void smallValueReplacesALargeOne_isCopied() {
+        var large = InternalRaftRequest.newBuilder()
+                .setPut(put("a".repeat(20_000)).getRequestPut())
+                .build();
+        var small = InternalRaftRequest.newBuilder()
+                .setPut(put("small").getRequestPut())
+                .build();
+        var bytes = large.toByteString().concat(small.toByteString()).toByteArray();
+
+        var decoded = CommandPayload.decode(Payload.of(bytes));
+        Arrays.fill(bytes, (byte) 0);
+
+        assertEquals(small, decoded);
     }
 
     @Test
