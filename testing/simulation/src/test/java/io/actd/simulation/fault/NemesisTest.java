@@ -109,12 +109,14 @@ class NemesisTest {
     @Tag("slow")
     @Test
     void flippedBit_countsOnceStartFailsAndIsRepaired() {
-        int rejectedStarts = 0;
-        for (int variant = 0; variant < 4; variant++) {
-            rejectedStarts += counted(new PlannedFault(AT, Kind.FLIPPED_BIT, 1, 0, variant))
-                    .getOrDefault(Kind.FLIPPED_BIT, 0);
-        }
-        assertTrue(rejectedStarts >= 2, "a bit may do no harm: " + rejectedStarts);
+        for (int variant = 0; variant < 4; variant++) assertTrue(someFlipRejectsTheStart(variant), "case " + variant);
+    }
+
+    /** A bit may do no harm, so this tries at several times. */
+    private static boolean someFlipRejectsTheStart(int variant) {
+        return LongStream.range(0, 12)
+                .mapToObj(attempt -> new PlannedFault(AT + attempt * LONG / 12, Kind.FLIPPED_BIT, 1, 0, variant))
+                .anyMatch(flip -> counted(flip).containsKey(Kind.FLIPPED_BIT));
     }
 
     /** A single member cannot be replaced, so its files are restored. */
