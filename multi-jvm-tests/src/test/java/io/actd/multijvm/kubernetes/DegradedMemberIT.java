@@ -116,9 +116,10 @@ class DegradedMemberIT {
                 .orElseThrow();
         var put =
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("load")).build();
-        Await.pollSlowly("the member is degraded", () -> {
+        // A store that has merely stalled accepts writes again after each of its slow steps, and those time out.
+        Await.pollSlowly("the member is far behind", () -> {
             for (int i = 0; i < 10; i++) healthy.tryCall(KVGrpc.getPutMethod(), put);
-            return slow.log().find(line -> line.contains("this member refuses calls"));
+            return slow.log().find(line -> line.contains("refuses calls, because its store is far behind"));
         });
     }
 
