@@ -9,6 +9,7 @@ import io.actd.requests.AuthConfig;
 import io.actd.requests.RequestSettings;
 import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /** Builds an {@link ApiConfig} from the defaults of spec requests.md. A test assigns the fields that it needs. */
@@ -28,7 +29,8 @@ public final class TestApiConfig {
 
     public ApiConfig build(String serverVersion) {
         return new ApiConfig(
-                new RequestSettings(serverVersion, electionTimeout, requests, /* learnerReads= */ false, auth),
+                new RequestSettings(
+                        serverVersion, electionTimeout, requests, /* learnerReads= */ false, auth, List.of()),
                 connections,
                 httpAccess,
                 jsonGateway,

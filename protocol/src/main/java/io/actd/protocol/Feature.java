@@ -38,7 +38,9 @@ public enum Feature {
      * A member compresses the values in its blob files (ADR 19). Its peers do not notice that, but it could not be
      * rolled back afterwards.
      */
-    COMPRESSED_VALUES(17, "0.6.0");
+    COMPRESSED_VALUES(17, "0.6.0"),
+    /** An entry can be exempt from the alarm NOSPACE. */
+    NOSPACE_EXEMPTION(18, "0.6.0");
 
     private final int level;
     private final String since;

@@ -36,8 +36,12 @@ import java.util.function.Supplier;
 final class Proposer {
     private static final int AUTH_ATTEMPTS = 10;
 
+    /** The exempt grants, and the exempt puts, of all members may each exceed the heap for the state by this part. */
+    private static final int EXEMPT_DIVISOR = 8;
+
     private final MemberApi member;
     private final RequestLimits limits;
+    private final NoSpaceExemption exemption;
     private final Executor encoding;
     private final AtomicLong pendingStateBytes = new AtomicLong();
     private final AtomicLong pendingAuthBytes = new AtomicLong();
@@ -50,9 +54,10 @@ final class Proposer {
      *
      * @param encoding builds the entries of retries, to keep that work off the applier
      */
-    Proposer(MemberApi member, RequestLimits limits, Executor encoding) {
+    Proposer(MemberApi member, RequestSettings settings, Executor encoding) {
         this.member = member;
-        this.limits = limits;
+        this.limits = settings.limits();
+        this.exemption = new NoSpaceExemption(settings.exemptPrefixes());
         this.encoding = encoding;
     }
 
@@ -159,6 +164,11 @@ final class Proposer {
                     && member.state().members().allows(Feature.EXTENSIONS)) {
                 built.setClientHash(call.client().toString().hashCode());
             }
+            if (call.policy().blockedBy() == Operation.BlockedBy.ANY_ALARM
+                    && exemption.covers(built)
+                    && member.state().members().allows(Feature.NOSPACE_EXEMPTION)) {
+                built.setNospaceExempt(true); // also without an alarm, because one may precede it in the log
+            }
             member.state().proposals().prepare(built, asSent, call.requestId());
             this.entry = built.build();
             // The fields that only actd adds do not count, so that the limit admits the same requests as in etcd.
@@ -172,6 +182,10 @@ final class Proposer {
          * acknowledged the end of the alarm, so this one catches up before it rejects anything.
          */
         void checkSpace() {
+            if (entry.getNospaceExempt() && useExemption()) {
+                submit();
+                return;
+            }
             if (isBlocked()) {
                 unlessRetry(() -> {
                     EtcdError.NO_SPACE.throwIf(isBlocked());
@@ -179,13 +193,7 @@ final class Proposer {
                 });
                 return;
             }
-            try {
-                cost = command.cost(call.state());
-            } catch (RequestException e) {
-                // A retry may conflict with its own first attempt, so the applier must judge it.
-                // Only a future revision could let it succeed there, without its cost.
-                if (entry.getClientRequestId().isEmpty() || e.error() == EtcdError.FUTURE_REVISION) throw e;
-            }
+            estimateCost();
             if (fits()) {
                 submit();
             } else {
@@ -195,6 +203,30 @@ final class Proposer {
                     else rejectForSpace();
                 });
             }
+        }
+
+        private void estimateCost() {
+            try {
+                cost = command.cost(call.state());
+            } catch (RequestException e) {
+                // A retry may conflict with its own first attempt, so the applier must judge it.
+                // Only a future revision could let it succeed there, without its cost.
+                if (entry.getClientRequestId().isEmpty() || e.error() == EtcdError.FUTURE_REVISION) throw e;
+            }
+        }
+
+        /** Returns whether the store is full, and the exemption has taken over the cost of the command. */
+        private boolean useExemption() {
+            estimateCost();
+            if (fits() && !member.state().alarms().any(AlarmType.NOSPACE)) {
+                exemption.reset();
+                return false;
+            }
+            long totalBytes = member.memory().of(Budget.STATE).limitBytes() / EXEMPT_DIVISOR;
+            boolean charged = exemption.tryCharge(
+                    entry, cost, totalBytes / member.state().members().all().size());
+            if (charged) cost = Cost.LOOKUP;
+            return charged;
         }
 
         private boolean isBlocked() {

@@ -74,7 +74,7 @@ public final class RequestProcessor {
         this.limits = new LimitReporter(metrics, member.state().current().clock());
         this.authenticator = new Authenticator(member, settings.auth());
         this.scheduler = new Scheduler(system, member);
-        this.proposer = new Proposer(member, settings.limits(), system.executionContext());
+        this.proposer = new Proposer(member, settings, system.executionContext());
         this.failover = new Failover(member, settings.electionTimeout());
     }
 

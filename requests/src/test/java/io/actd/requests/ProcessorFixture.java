@@ -89,6 +89,9 @@ abstract class ProcessorFixture {
     /** The listener's decision, as in {@link CallListener#admit}. */
     volatile Function<Call, CompletionStage<?>> admission = call -> null;
 
+    /** The member's {@code --nospace-exempt-prefixes}. */
+    List<String> exemptPrefixes = List.of();
+
     MemberApi member;
     RequestProcessor processor;
 
@@ -185,7 +188,8 @@ abstract class ProcessorFixture {
                 Duration.ofSeconds(1),
                 new RequestLimits(MAX_REQUEST_BYTES, 128, 0),
                 /* learnerReads= */ false,
-                new AuthConfig(new UnsignedTokens(), /* clientCertAuth= */ false, 4));
+                new AuthConfig(new UnsignedTokens(), /* clientCertAuth= */ false, 4),
+                exemptPrefixes);
         processor = new RequestProcessor(
                 system, member, settings, /* passwords= */ null, new RequestMetrics() {}, List.of(new Listener()));
     }

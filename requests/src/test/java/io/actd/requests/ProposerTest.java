@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthRoleDeleteRequest;
@@ -94,6 +95,44 @@ class ProposerTest extends ProcessorFixture {
         assertKeptOutOfTheLog(EtcdError.NO_SPACE, put("k", 0));
         assertKeptOutOfTheLog(EtcdError.NO_SPACE, LeaseGrantRequest.newBuilder().setTTL(60));
         assertEquals(0, ((RangeResponse) call(RangeRequest.newBuilder().setKey(bytes("k")))).getCount());
+    }
+
+    @Test
+    void fullStore_acceptsExemptPutsAndGrantsUpToTheirLimits() {
+        exemptPrefixes = List.of("lock/", "loan/");
+        start(config -> config.quotaBytes(LARGE_BYTES));
+        assertFails(EtcdError.NO_SPACE, send(put("k")));
+
+        var exempt = RequestOp.newBuilder().setRequestPut(put("loan/a", 0));
+        var other = RequestOp.newBuilder().setRequestPut(put("lock", 0));
+        var nested =
+                RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addFailure(other));
+        call(TxnRequest.newBuilder().addSuccess(exempt));
+        assertKeptOutOfTheLog(
+                EtcdError.NO_SPACE, TxnRequest.newBuilder().addSuccess(exempt).addSuccess(nested));
+
+        // Each limit is an eighth of STATE_BYTES.
+        var grant = LeaseGrantRequest.newBuilder().setTTL(60);
+        call(grant);
+        await("the limit of grants", () -> awaitResult(send(grant).handle((granted, failure) -> failure != null)));
+        assertKeptOutOfTheLog(EtcdError.NO_SPACE, grant);
+        call(put("lock/a", STATE_BYTES / 10));
+        assertKeptOutOfTheLog(EtcdError.NO_SPACE, put("lock/a", STATE_BYTES / 10));
+        assertTrue(hasAlarm());
+    }
+
+    @Test
+    void storeHasSpaceAgain_exemptionCountsAnew() {
+        exemptPrefixes = List.of("lock/");
+        start();
+        var alarm = AlarmRequest.newBuilder().setAlarm(AlarmType.NOSPACE);
+        for (int round = 0; round < 2; round++) {
+            call(alarm.setAction(AlarmRequest.AlarmAction.ACTIVATE));
+            call(put("lock/a", STATE_BYTES / 10));
+            assertKeptOutOfTheLog(EtcdError.NO_SPACE, put("lock/a", STATE_BYTES / 10));
+            call(alarm.setAction(AlarmRequest.AlarmAction.DEACTIVATE));
+            call(put("lock/a", 0));
+        }
     }
 
     @Test

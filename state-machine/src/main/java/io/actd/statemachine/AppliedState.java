@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The tables of one store. {@link StateMachine} replaces it as a whole when a snapshot is installed. */
 final class AppliedState implements State {
@@ -153,7 +154,7 @@ final class AppliedState implements State {
     Result execute(Command command, InternalRaftRequest entry) {
         var caller = check(command, entry);
         return applyFrom(0, entry, passed -> {
-            RequestException.throwIfError(alarms.check(command.policy().blockedBy()));
+            RequestException.throwIfError(blockingAlarm(command, entry));
             return apply(evaluate(command, passed, caller));
         });
     }
@@ -173,7 +174,7 @@ final class AppliedState implements State {
      * {@link RequestException}.
      */
     Permissions check(Command command, InternalRaftRequest entry) {
-        var alarm = alarms.check(command.policy().blockedBy());
+        var alarm = blockingAlarm(command, entry);
         // A retry needs no space, so a step may answer it during NOSPACE.
         boolean mayBeRetry = !entry.getClientRequestId().isEmpty();
         if (!mayBeRetry || alarm != EtcdError.NO_SPACE) RequestException.throwIfError(alarm);
@@ -182,6 +183,11 @@ final class AppliedState implements State {
         var caller = new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
         if (auth.current().enabled()) command.authorize(caller, this);
         return caller;
+    }
+
+    private @Nullable EtcdError blockingAlarm(Command command, InternalRaftRequest entry) {
+        var alarm = alarms.check(command.policy().blockedBy());
+        return alarm == EtcdError.NO_SPACE && entry.getNospaceExempt() ? null : alarm;
     }
 
     /** Runs the steps from this position on, each around the next, and the command inside the last. */

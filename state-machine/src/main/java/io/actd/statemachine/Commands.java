@@ -50,6 +50,7 @@ public final class Commands {
             InternalRaftRequest.LEASE_GRANT_IDS_FIELD_NUMBER,
             InternalRaftRequest.UNIX_MILLIS_FIELD_NUMBER,
             InternalRaftRequest.CLIENT_HASH_FIELD_NUMBER,
+            InternalRaftRequest.NOSPACE_EXEMPT_FIELD_NUMBER,
             InternalRaftRequest.PUT_OPTIONS_FIELD_NUMBER);
 
     private Commands() {}

@@ -120,6 +120,8 @@ class UpgradeTest {
     void featuresOfTheLastRelease_coverOnlyTheFieldsThatItKnows() {
         var released = ServerVersion.parse("3.7.0+13.actd-0.2.0");
         var allowed = InternalRaftRequest.getDescriptor().getFields().stream()
+                .filter(field -> field.getNumber() != InternalRaftRequest.NOSPACE_EXEMPT_FIELD_NUMBER
+                        || released.has(Feature.NOSPACE_EXEMPTION))
                 .filter(field -> field.getContainingOneof() == null
                         || released.has(Feature.of(InternalRaftRequest.CommandCase.forNumber(field.getNumber()))))
                 .map(field -> field.getNumber())

@@ -135,7 +135,13 @@ record NodeConfigReader(FlagValues flags) {
                 new RequestLimits(member.maxRequestBytes(), clamp(flags.number("max-txn-ops")), member.quotaBytes());
         boolean learnerReads = flags.bool("learner-linearizable-reads");
         return new ApiConfig(
-                new RequestSettings(ServerVersion.ETCD, member.electionTimeout(), limits, learnerReads, auth),
+                new RequestSettings(
+                        ServerVersion.ETCD,
+                        member.electionTimeout(),
+                        limits,
+                        learnerReads,
+                        auth,
+                        flags.list("nospace-exempt-prefixes")),
                 new ApiConfig.ConnectionLimits(
                         clamp(flags.number("max-concurrent-streams")),
                         clamp(flags.number("max-connections-per-address")),

@@ -20,6 +20,7 @@ import io.actd.simulation.scheduler.VirtualProcess;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,7 +57,7 @@ public final class SimulatedServer {
         this.process = process;
         this.methods = extensions.methods();
         this.materializer = materializer;
-        var settings = new RequestSettings("simulated", electionTimeout, LIMITS, true, AuthConfig.DEFAULTS);
+        var settings = new RequestSettings("simulated", electionTimeout, LIMITS, true, AuthConfig.DEFAULTS, List.of());
         this.processor = new RequestProcessor(
                 Adapter.toTyped(materializer.system()),
                 member,
