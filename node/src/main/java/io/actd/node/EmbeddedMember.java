@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * {@link MemberFailedException} for the application's supervision, after it has released its ports and files. If the
  * member is removed from its cluster, the actor stops. Stopping the actor or its system stops the member gracefully.
  *
- * <p>Raft runs in a private actor system, so that the application's dispatchers cannot delay it. While the member
- * starts or stops, it uses up to two threads of the application's dispatcher for blocking I/O.
+ * <p>Raft runs in a private actor system, so that the application's dispatchers cannot delay it. The member also starts
+ * and stops on threads of its own.
  */
 public final class EmbeddedMember {
     /** The messages of the actor. */

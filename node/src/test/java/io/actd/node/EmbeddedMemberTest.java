@@ -125,7 +125,7 @@ class EmbeddedMemberTest {
             assertEquals(
                     List.of("actd-supervisor"),
                     nonDaemon
-                            .map(thread -> thread.getName().replaceAll("-(pekko|scheduler).*", ""))
+                            .map(thread -> thread.getName().replaceAll("-(actd|pekko|scheduler).*", ""))
                             .distinct()
                             .toList());
         }

@@ -41,10 +41,15 @@ import org.slf4j.LoggerFactory;
  * reopen its files or to join under a new ID, the actor throws, and Pekko's supervision restarts it. Stop the actor to
  * stop the member gracefully.
  *
- * <p>It blocks, and must run on a dispatcher with at least two threads. On failure: restarted as
- * {@code actd.supervision.reopen} and {@code rejoin} say. Beyond their limits, its parent receives the exception.
+ * <p>It blocks, and so has a thread of its own. On failure: restarted as {@code actd.supervision.reopen} and
+ * {@code rejoin} say. Beyond their limits, its parent receives the exception.
  */
 public final class NodeSupervisor {
+    /** Gives an actor a thread that no work of an application can occupy. */
+    public static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.supervisor-dispatcher");
+
+    private static final DispatcherSelector LAUNCH_DISPATCHER =
+            DispatcherSelector.fromConfig("actd.blocking-dispatcher");
     private static final Logger log = LoggerFactory.getLogger(NodeSupervisor.class);
 
     /** Reports to the parent. */
@@ -101,7 +106,7 @@ public final class NodeSupervisor {
         var rejoin = Supervision.strategy(system, "rejoin").withLoggingEnabled(false);
         var reopening = Behaviors.supervise(run).onFailure(ReopenException.class, reopen);
         var rejoining = Behaviors.supervise(reopening).onFailure(RejoinException.class, rejoin);
-        var child = parent.spawn(rejoining, "node", DispatcherSelector.blocking());
+        var child = parent.spawn(rejoining, "node", DISPATCHER);
         parent.watch(child);
         return child;
     }
@@ -130,7 +135,8 @@ public final class NodeSupervisor {
             nextMode = new StartMode.First();
             serving = serving.isDone() ? new CompletableFuture<>() : serving;
             var self = context.getSelf();
-            this.launch = Futures.submit(() -> launch(self), context.getExecutionContext());
+            this.launch = Futures.submit(
+                    () -> launch(self), context.getSystem().dispatchers().lookup(LAUNCH_DISPATCHER));
         }
 
         private synchronized void launch(ActorRef<Command> self) {
