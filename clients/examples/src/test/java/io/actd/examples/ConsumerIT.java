@@ -117,7 +117,7 @@ class ConsumerIT {
         projects.write("own-store" + MAIN, template("OwnStore", ""));
         projects.write(
                 "own-store/src/main/resources/application.conf",
-                take(blocks(guide, "hocon"), "include").replaceAll("/etc/shop|/var/lib/shop/actd", "."));
+                take(blocks(guide, "hocon"), "initial-members").replaceAll("/etc/shop|/var/lib/shop/actd", "."));
         projects.write("own-store/peer.secret", UUID.randomUUID().toString());
         new TestCa(dir.resolve("own-store"), "ca.crt").issue("node", "node", "127.0.0.1");
 

@@ -1,5 +1,6 @@
 package io.actd.pekko;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.util.List;
 import org.apache.pekko.actor.AbstractExtensionId;
@@ -37,6 +38,7 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
             }
         }
         ActdSettings.of(config);
+        if (config.hasPath("actd.embedded")) requireEmbeddedConf(config);
         // The guide of Cluster Bootstrap assigns this list, which would leave a node without its member.
         if (config.hasPath(SET_BY_EMBEDDED_CONF)
                 && !config.getStringList("pekko.extensions").contains("io.actd.pekko.embedded.EmbeddedStore")) {
@@ -45,6 +47,19 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
                     "it has lost the entry of actd-embedded.conf; add your extensions with += instead of =");
         }
         return new Extension() {};
+    }
+
+    /**
+     * Called for an application that uses the embedded store.
+     *
+     * @throws ConfigException unless the configuration includes {@code actd-embedded.conf}
+     */
+    public static void requireEmbeddedConf(Config config) {
+        if (config.hasPath(SET_BY_EMBEDDED_CONF)) return;
+        throw new ConfigException.Generic(
+                "the embedded store needs the dependency actd-pekko-embedded, and this as the first line of"
+                        + " application.conf: include required(classpath(\"actd-embedded.conf\")). A plain include is skipped"
+                        + " if -Dconfig.file names a file without a directory");
     }
 
     /**

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigException;
 import io.actd.extensions.BadValueException;
 import io.actd.extensions.Url;
 import io.actd.pekko.ClusterJoin;
+import io.actd.pekko.StartupCheck;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -26,7 +27,19 @@ record EmbeddedSettings(Config config) {
     private static final String PREFIX = "actd.embedded.";
     private static final String ARTERY = "pekko.remote.artery.";
 
+    /** The values of {@code mode}. */
+    enum Mode {
+        CLUSTER,
+        TEMPORARY,
+        OFF
+    }
+
     EmbeddedSettings {
+        StartupCheck.requireEmbeddedConf(config);
+        if (mode(config) != Mode.OFF) requireNoOtherStore(config);
+    }
+
+    private static void requireNoOtherStore(Config config) {
         if (!config.getAnyRef("actd.endpoints").equals(List.of("no-member-known.invalid:2379"))) {
             throw new ConfigException.BadValue(
                     "actd.endpoints", "the nodes find the embedded members themselves, so remove this setting");
@@ -36,6 +49,19 @@ record EmbeddedSettings(Config config) {
                     "pekko.extensions",
                     "ClusterJoin needs a running store, but embedded members need the cluster to find each other; use seed nodes or Cluster Bootstrap");
         }
+    }
+
+    Mode mode() {
+        return mode(config);
+    }
+
+    private static Mode mode(Config config) {
+        return switch (config.getString(PREFIX + "mode")) {
+            case "cluster" -> Mode.CLUSTER;
+            case "temporary" -> Mode.TEMPORARY;
+            case "off" -> Mode.OFF;
+            default -> throw invalid("mode", "it must be cluster, temporary or off");
+        };
     }
 
     String role() {
@@ -88,8 +114,7 @@ record EmbeddedSettings(Config config) {
         flags.put("initial-advertise-peer-urls", peerUrl(self).text());
         flags.put("discovery-peer-urls", peerUrl(self).text());
         addSecurity(flags);
-        var further = config.getConfig(PREFIX + "flags");
-        further.root().keySet().forEach(flag -> flags.put(flag, further.getString(flag)));
+        flags.putAll(furtherFlags());
         flags.values().removeIf(String::isEmpty);
 
         if (!host.isLoopbackAddress()
@@ -101,6 +126,18 @@ record EmbeddedSettings(Config config) {
                             + " could read and change all data; set trusted-ca, certificate and key, or on a trusted network set "
                             + PREFIX + "allow-clients-without-certificate = on");
         }
+        return flags;
+    }
+
+    /** Returns the flags that do not depend on the node. */
+    Map<String, String> furtherFlags() {
+        var flags = new HashMap<String, String>();
+        // Without its leases, a crash on a full store would end all nodes, and nobody could make room.
+        flags.put(
+                "nospace-exempt-prefixes",
+                "%1$slease/,%1$sloan/,%1$sstopping/".formatted(config.getString("actd.prefix")));
+        var further = config.getConfig(PREFIX + "flags");
+        further.root().keySet().forEach(flag -> flags.put(flag, further.getString(flag)));
         return flags;
     }
 

@@ -1,6 +1,8 @@
 package io.actd.pekko.embedded;
 
+import io.actd.node.server.NodeSupervisor;
 import io.actd.pekko.ActdStore;
+import io.actd.pekko.embedded.EmbeddedSettings.Mode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -16,7 +18,6 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionId;
 import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Pekko extension that runs a member of the store on each node with a given role, and connects the
- * {@link ActdStore} of every node to these members. The line {@code include "actd-embedded"} in
- * {@code application.conf} loads it. An invalid setting fails the start of the actor system with a
+ * {@link ActdStore} of every node to these members. The line {@code include required(classpath("actd-embedded.conf"))}
+ * in {@code application.conf} loads it. An invalid setting fails the start of the actor system with a
  * {@link com.typesafe.config.ConfigException}.
  *
  * <p>Pekko Cluster supplies only addresses. The members decide among themselves whether to create a store, and which of
@@ -34,12 +35,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class EmbeddedStore implements ExtensionIdProvider {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedStore.class);
-    private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+    private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
-    private static final AbstractExtensionId<Node> ID = new AbstractExtensionId<>() {
+    private static final AbstractExtensionId<Extension> ID = new AbstractExtensionId<>() {
         @Override
-        public Node createExtension(ExtendedActorSystem system) {
-            return new Node(Adapter.toTyped(system));
+        public Extension createExtension(ExtendedActorSystem system) {
+            var settings = new EmbeddedSettings(system.settings().config());
+            if (settings.mode() == Mode.CLUSTER) return new Node(Adapter.toTyped(system), settings);
+            if (settings.mode() == Mode.TEMPORARY) TemporaryMember.start(system, settings.furtherFlags());
+            return new Extension() {};
         }
     };
 
@@ -56,14 +60,17 @@ public final class EmbeddedStore implements ExtensionIdProvider {
 
     /**
      * Returns a stage that completes when this node has first read from the store, and fails if the node shuts down
-     * before that. Shards and singletons wait by themselves. Start other persistent actors after this stage.
+     * before that. Shards and singletons wait by themselves. Start other persistent actors after this stage. It is
+     * already complete if {@code actd.embedded.mode} is {@code temporary} or {@code off}.
      */
     public static CompletionStage<Done> available(ClassicActorSystemProvider system) {
-        return ID.get(system).available.minimalCompletionStage();
+        return ID.get(system) instanceof Node node
+                ? node.available.minimalCompletionStage()
+                : CompletableFuture.completedStage(Done.getInstance());
     }
 
     static boolean isReady(ClassicActorSystemProvider system) {
-        var node = ID.get(system);
+        if (!(ID.get(system) instanceof Node node)) return true;
         return node.wasAvailable() && (node.member == null || node.member.isReady());
     }
 
@@ -77,15 +84,15 @@ public final class EmbeddedStore implements ExtensionIdProvider {
         /** Null if the node does not have the role. */
         private final @Nullable NodeMember member;
 
-        Node(ActorSystem<?> system) {
-            this.settings = new EmbeddedSettings(system.settings().config());
+        Node(ActorSystem<?> system, EmbeddedSettings settings) {
+            this.settings = settings;
             this.shared = ActdStore.get(system);
             var cluster = Cluster.get(system);
             var self = cluster.selfMember();
             this.discovery = new MemberDiscovery(settings, cluster, shared.store());
             boolean hasRole = self.hasRole(settings.role());
             this.member = hasRole ? new NodeMember(settings.flags(self.address()), discovery) : null;
-            system.systemActorOf(discovery.subscriber(), "actd-discovery", Props.empty());
+            system.systemActorOf(discovery.subscriber(), "actd-discovery", NodeSupervisor.DISPATCHER);
             addShutdownTasks(CoordinatedShutdown.get(system), self.address());
             // Its reads also keep the client at a reachable member, for the moment when the resolver needs its lease.
             available.thenRun(shared::shutDownOnRestore);

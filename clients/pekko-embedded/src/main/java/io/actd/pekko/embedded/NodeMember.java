@@ -6,6 +6,7 @@ import io.actd.extensions.managed.ManagedExtension;
 import io.actd.node.EmbeddedMember;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.extension.Extensions;
+import io.actd.node.server.NodeSupervisor;
 import io.actd.persistence.environment.Failpoints;
 import java.util.ArrayList;
 import java.util.Map;
@@ -19,7 +20,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -48,13 +48,13 @@ final class NodeMember {
 
     /** Starts the member. It may fail at once, so add all shutdown tasks first. */
     void start(ActorSystem<?> system) {
-        parent.complete(system.systemActorOf(parentBehavior(), "actd", Props.empty()));
+        parent.complete(system.systemActorOf(parentBehavior(), "actd", NodeSupervisor.DISPATCHER));
     }
 
     private Behavior<Stop> parentBehavior() {
         return Behaviors.setup(context -> {
             context.setLoggerName(NodeMember.class);
-            var child = context.spawn(member, "member");
+            var child = context.spawn(member, "member", NodeSupervisor.DISPATCHER);
             context.watch(child);
             return Behaviors.receive(Stop.class)
                     .onAnyMessage(stop -> {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * by at most {@code actd.session-timeout}. Without a quorum nobody waits.
  */
 final class ShutdownBarrier {
-    private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final ActdStore shared;
     private final String prefix;

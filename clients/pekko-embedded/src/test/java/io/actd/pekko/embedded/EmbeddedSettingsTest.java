@@ -23,6 +23,7 @@ class EmbeddedSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            actd.embedded.mode = on                           | it must be cluster, temporary or off
             actd.embedded.data-dir = ""                       | needs a directory that outlives it
             actd.embedded.data-dir = unmounted                | unmounted; mount or create it
             actd.embedded.peer-secret-file = ""               | need a shared secret

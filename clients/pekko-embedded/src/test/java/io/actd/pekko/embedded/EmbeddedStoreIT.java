@@ -1,5 +1,6 @@
 package io.actd.pekko.embedded;
 
+import static java.util.Objects.requireNonNullElse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +14,7 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.client.Keys;
 import io.actd.client.Settings;
 import io.actd.client.Store;
+import io.actd.client.StoreException;
 import io.actd.client.StoreUnavailableException;
 import io.actd.client.Tls;
 import io.actd.pekko.ActdStore;
@@ -29,10 +31,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -54,6 +58,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.KeyValuePair;
 
 /** Runs the nodes of an application in one JVM. Node 1 has the address 127.0.0.1, node 2 has 127.0.0.2, and so on. */
 class EmbeddedStoreIT {
@@ -66,13 +71,14 @@ class EmbeddedStoreIT {
 
     private final List<ActorSystem> nodes = new ArrayList<>();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
+    private final Set<Path> dataDirs = ConcurrentHashMap.newKeySet();
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.actd");
     private final AtomicInteger entityStarts = new AtomicInteger();
 
     @TempDir
     Path dir;
 
-    /** Persists each message, and replies with its sequence number. */
+    /** Persists each string, and replies with its sequence number. A number only asks for the last one. */
     private static final class Counter extends AbstractPersistentActor {
         Counter(AtomicInteger starts) {
             starts.incrementAndGet();
@@ -94,6 +100,7 @@ class EmbeddedStoreIT {
                     .match(
                             String.class,
                             event -> persist(event, done -> getSender().tell(lastSequenceNr(), getSelf())))
+                    .match(Integer.class, read -> getSender().tell(lastSequenceNr(), getSelf()))
                     .build();
         }
     }
@@ -105,6 +112,9 @@ class EmbeddedStoreIT {
             @Override
             protected void append(ILoggingEvent event) {
                 log.add(event.getFormattedMessage());
+                for (var pair : requireNonNullElse(event.getKeyValuePairs(), List.<KeyValuePair>of())) {
+                    if (pair.key.equals("data-dir")) dataDirs.add(Path.of(pair.value.toString()));
+                }
             }
         };
         appender.start();
@@ -237,6 +247,96 @@ class EmbeddedStoreIT {
 
     @Test
     @Tag("slow")
+    void storeIsFull_shardStillGetsItsLeaseAndTheEntityRecovers() throws Exception {
+        var node =
+                start(1, SINGLE + "pekko.cluster.roles += client\nactd.embedded.flags.quota-backend-bytes = 1000000");
+        formCluster(node);
+        awaitReady(node);
+        assertEquals(1L, count(node));
+        var store = ActdStore.get(node).store();
+        assertThrows(StoreException.class, () -> store.put("large", "x".repeat(1_100_000)));
+        assertThrows(StoreException.class, () -> store.put("small", ""));
+
+        assertEquals(1L, join(Patterns.ask(shardRegion(node), 0, TIMEOUT)));
+    }
+
+    @Test
+    @Tag("slow")
+    void applicationOccupiesItsDispatchers_memberStillStops() throws Exception {
+        var node = start(1, SINGLE + """
+                pekko.actor.default-dispatcher { executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 1 }
+                pekko.actor.default-blocking-io-dispatcher.thread-pool-executor.fixed-pool-size = 1
+                """);
+        awaitReady(node);
+        var released = new CompletableFuture<Done>();
+        try {
+            node.dispatcher().execute(released::join);
+            node.dispatchers()
+                    .lookup("pekko.actor.default-blocking-io-dispatcher")
+                    .execute(released::join);
+            node.terminate();
+            awaitLog("closed etcd server");
+        } finally {
+            released.complete(Done.getInstance());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void quorumIsLost_nodeIsNotReadyAndTheGuideRecoversFromItsMember() throws Exception {
+        ActorSystem[] original = {start(1, ""), start(2, ""), start(3, "")};
+        formCluster(original);
+        awaitReady(original);
+        assertEquals(1L, count(original[0]));
+        stop(original[1], original[2]);
+        assertFalse(join(new MemberHealthCheck(original[0]).get()));
+        stop(original[0]);
+
+        Files.move(dir.resolve("n2"), dir.resolve("lost2"));
+        Files.move(dir.resolve("n3"), dir.resolve("lost3"));
+        var survivor = start(1, "actd.embedded.flags.force-new-cluster = true");
+        awaitReady(survivor);
+        stop(survivor);
+
+        ActorSystem[] recovered = {start(2, ""), start(3, ""), start(1, "")};
+        formCluster(recovered);
+        awaitReady(recovered);
+        assertEquals(2L, count(recovered[0]));
+    }
+
+    @Test
+    @Tag("slow")
+    void temporaryStores_areSeparateAndDeleted() throws Exception {
+        var temporary = "include required(classpath(\"actd-embedded-temporary.conf\"))";
+        ActorSystem[] both = {start(1, temporary), start(1, temporary)};
+        for (var node : both) assertEquals(1L, count(node));
+        assertEquals(2L, count(both[0]));
+
+        assertEquals(2, dataDirs.stream().filter(Files::exists).count());
+        stop(both);
+        assertTrue(dataDirs.stream().noneMatch(Files::exists));
+    }
+
+    @Test
+    @Tag("slow")
+    void storeIsOff_shardsAndPersistenceWorkWithoutIt() throws Exception {
+        var node = start(1, CLIENT + "include required(classpath(\"actd-embedded-off.conf\"))");
+        formCluster(node);
+        join(EmbeddedStore.available(node));
+        assertTrue(join(new MemberHealthCheck(node).get()));
+        assertEquals(1L, join(Patterns.ask(shardRegion(node), "a", TIMEOUT)));
+    }
+
+    @Test
+    @Tag("slow")
+    void includeIsMissing_startFailsWithTheLineToAdd() {
+        var config = ConfigFactory.load(ConfigFactory.parseString("actd.embedded.name = n1"));
+        var failure = assertThrows(ConfigException.class, () -> ActorSystem.create("shop", config));
+        assertTrue(failure.getMessage().contains("include required(classpath("), failure.getMessage());
+    }
+
+    @Test
+    @Tag("slow")
     void extensionsAreAssigned_startFails() {
         var failure = assertThrows(ConfigException.class, () -> start(1, "pekko.extensions = []"));
         assertTrue(failure.getMessage().contains("+= instead of ="), failure.getMessage());
@@ -289,9 +389,11 @@ class EmbeddedStoreIT {
                   data-dir = "%2$s/n%1$d", peer-secret-file = "%2$s/secret"
                   client-port-offset = %4$d, peer-port-offset = %5$d
                 }
+                actd.session-timeout = 30s
                 pekko {
                   remote.artery { canonical { hostname = "127.0.0.%1$d", port = %3$d }, bind.bind-timeout = 1m }
                   cluster { roles = [actd], jmx.enabled = off, gossip-interval = 200ms, leader-actions-interval = 200ms }
+                  cluster.split-brain-resolver.stable-after = 1m # a busy machine must not down a node
                   coordinated-shutdown { exit-jvm = off, phases { service-stop.timeout = 2m, actd-await-other-nodes.timeout = 2m } }
                 }
                 """.formatted(number, dir, ports[0], ports[1] - ports[0], ports[2] - ports[0]);
