@@ -70,8 +70,13 @@ public final class ActdLease extends Lease {
     private volatile @Nullable Acquisition held;
     private CompletionStage<?> last = CompletableFuture.completedStage(null); // guarded by this
 
-    /** Called by Pekko. */
+    /**
+     * Called by Pekko.
+     *
+     * @throws com.typesafe.config.ConfigException if the lease's block has its own endpoints, credentials or prefix
+     */
     public ActdLease(LeaseSettings settings, ExtendedActorSystem system) {
+        ActdSettings.checkLease(settings.leaseConfig());
         this.settings = settings;
         this.store = ActdStore.get(system);
         this.client = store.store().async();

@@ -2,19 +2,34 @@ package io.actd.pekko;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueType;
 import io.actd.client.Settings;
 import io.actd.client.Tls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The settings under {@code actd}, which {@code reference.conf} describes. */
-record ActdSettings(Settings client, String prefix, String servicePrefix, Duration sessionTimeout) {
+/**
+ * The settings under {@code actd}, which {@code reference.conf} describes, or those of one persistence plugin.
+ *
+ * @param clientPath the block from which {@code client} was read
+ */
+record ActdSettings(String clientPath, Settings client, String prefix, String servicePrefix, Duration sessionTimeout) {
     static final String TLS_EXAMPLE = "{ trusted-ca = ca.crt, certificate = shop.crt, key = shop.key }";
     static final String SERVICE_PREFIX_EXAMPLE = "\"/services/\"";
+
+    private static final String ROOT = "actd";
+    private static final String ENDPOINTS_EXAMPLE = "\"http://10.0.0.1:2379,http://10.0.0.2:2379\"";
+    private static final String PREFIX_EXAMPLE = "\"orders/\"";
+    private static final String PLUGIN_PACKAGE = ActdSettings.class.getPackageName() + ".persistence.";
+    private static final List<String> CLIENT_SETTINGS = List.of("endpoints", "user", "password", "tls");
+    private static final Config NO_CREDENTIALS = ConfigFactory.parseString("""
+            user = "", password = "", tls { trusted-ca = "", certificate = "", key = "" }
+            """);
 
     /**
      * Reads the settings without connecting to the store.
@@ -23,16 +38,68 @@ record ActdSettings(Settings client, String prefix, String servicePrefix, Durati
      * @throws ConfigException if a setting is invalid; the message has its full name and an example
      */
     static ActdSettings of(Config config) {
-        var endpoints =
-                read("endpoints", "\"http://10.0.0.1:2379,http://10.0.0.2:2379\"", path -> endpoints(config, path));
-        var client = withLogin(withTls(endpoints, config), config);
+        var client = client(ROOT, config);
         // Pekko reads this setting, but only when it creates a lease.
         read("lease.lease-operation-timeout", "3s", path -> duration(config, path, Duration.ofMillis(1)));
         return new ActdSettings(
+                ROOT,
                 client,
-                read("prefix", "\"orders/\"", config::getString),
+                read("prefix", PREFIX_EXAMPLE, config::getString),
                 read("service-prefix", SERVICE_PREFIX_EXAMPLE, config::getString),
                 read("session-timeout", "15s", path -> duration(config, path, Duration.ofSeconds(1))));
+    }
+
+    /**
+     * Returns these settings with the endpoints and the prefix of a persistence plugin, if it has any. A plugin with
+     * its own endpoints inherits no credentials or TLS files, because they are meant for another store.
+     *
+     * @param config has the plugin at the path {@code id}
+     */
+    ActdSettings forPlugin(String id, Config config) {
+        if (!isPluginClass(config.getString(id + ".class"))) {
+            throw new ConfigException.BadValue(id + ".class", "it is not a persistence plugin of actd");
+        }
+        var block = config.getConfig(id);
+        var ownPrefix = block.hasPath("prefix") ? read(id, "prefix", PREFIX_EXAMPLE, config::getString) : prefix;
+        if (CLIENT_SETTINGS.stream().noneMatch(block::hasPath)) {
+            return new ActdSettings(clientPath, client, ownPrefix, servicePrefix, sessionTimeout);
+        }
+        if (!block.hasPath("endpoints")) {
+            throw invalid(id + ".endpoints", "a plugin with its own user, password or tls needs it", ENDPOINTS_EXAMPLE);
+        }
+        var ownClient = client(id, config.withFallback(NO_CREDENTIALS.atPath(id)));
+        return new ActdSettings(id, ownClient, ownPrefix, servicePrefix, sessionTimeout);
+    }
+
+    /**
+     * Throws a {@link ConfigException} if a persistence plugin anywhere in the configuration has an invalid setting.
+     */
+    void checkPlugins(Config config) {
+        for (var entry : config.entrySet()) {
+            var path = entry.getKey();
+            if (path.endsWith(".class")
+                    && isPluginClass(entry.getValue().unwrapped().toString())) {
+                forPlugin(path.substring(0, path.lastIndexOf('.')), config);
+            }
+        }
+    }
+
+    private static boolean isPluginClass(String name) {
+        return name.startsWith(PLUGIN_PACKAGE);
+    }
+
+    /**
+     * Throws a {@link ConfigException} if the block of a lease selects a store. Pekko does not tell the block's path.
+     */
+    static void checkLease(Config block) {
+        for (var setting : block.root().keySet()) {
+            if (CLIENT_SETTINGS.contains(setting) || setting.equals("prefix")) {
+                throw new ConfigException.BadValue(
+                        block.root().origin(),
+                        setting,
+                        "a lease cannot have this setting, because all leases use actd." + setting);
+            }
+        }
     }
 
     /**
@@ -41,12 +108,26 @@ record ActdSettings(Settings client, String prefix, String servicePrefix, Durati
      * @param setting the name below {@code actd}
      */
     static <T> T read(String setting, String example, Function<String, T> reader) {
-        var path = "actd." + setting;
+        return read(ROOT, setting, example, reader);
+    }
+
+    /** Like {@link #read(String, String, Function)}, for a setting below the path {@code block}. */
+    static <T> T read(String block, String setting, String example, Function<String, T> reader) {
+        var path = block + "." + setting;
         try {
             return reader.apply(path);
         } catch (IllegalArgumentException | ConfigException e) {
-            throw new ConfigException.BadValue(path, e.getMessage() + "; for example: " + path + " = " + example);
+            throw invalid(path, String.valueOf(e.getMessage()), example);
         }
+    }
+
+    private static ConfigException invalid(String path, String reason, String example) {
+        return new ConfigException.BadValue(path, reason + "; for example: " + path + " = " + example);
+    }
+
+    private static Settings client(String block, Config config) {
+        var endpoints = read(block, "endpoints", ENDPOINTS_EXAMPLE, path -> endpoints(config, path));
+        return withLogin(withTls(endpoints, block, config), block, config);
     }
 
     /** An environment variable is always a string, so a string may hold several endpoints. */
@@ -56,21 +137,24 @@ record ActdSettings(Settings client, String prefix, String servicePrefix, Durati
                 : Settings.of(config.getStringList(path).toArray(String[]::new));
     }
 
-    private static Settings withLogin(Settings client, Config config) {
-        var password = read("password", "${?ACTD_PASSWORD}", config::getString);
-        return read("user", "orders", path -> {
+    private static Settings withLogin(Settings client, String block, Config config) {
+        var password = read(block, "password", "${?ACTD_PASSWORD}", config::getString);
+        return read(block, "user", "orders", path -> {
             var user = config.getString(path);
             if (!user.isEmpty()) return client.withLogin(user, password);
-            if (!password.isEmpty()) throw new IllegalArgumentException("it is empty, but actd.password is set");
+            if (!password.isEmpty()) {
+                throw new IllegalArgumentException("it is empty, but " + block + ".password is set");
+            }
             return client;
         });
     }
 
-    private static Settings withTls(Settings client, Config config) {
-        var trustedCa = read("tls.trusted-ca", "ca.crt", path -> file(config, path));
-        var certificate = read("tls.certificate", "shop.crt", path -> file(config, path));
-        var key = read("tls.key", "shop.key", path -> file(config, path));
+    private static Settings withTls(Settings client, String block, Config config) {
+        var trustedCa = read(block, "tls.trusted-ca", "ca.crt", path -> file(config, path));
+        var certificate = read(block, "tls.certificate", "shop.crt", path -> file(config, path));
+        var key = read(block, "tls.key", "shop.key", path -> file(config, path));
         return read(
+                block,
                 "tls",
                 TLS_EXAMPLE,
                 path -> client.withTls(new Tls(trustedCa.orElse(null), certificate.orElse(null), key.orElse(null))));

@@ -1,6 +1,7 @@
 package io.actd.pekko;
 
-import com.typesafe.config.ConfigException;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.actd.client.Session;
 import io.actd.client.Store;
 import io.actd.client.recipes.ServiceRegistry;
@@ -25,14 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Pekko extension that holds an actor system's client, configured under {@code actd}, and the session that all its
  * leases share. Both are closed when the actor system terminates.
+ *
+ * <p>A persistence plugin with its own endpoints or prefix has another instance, which {@link #forPlugin} returns.
  */
 public final class ActdStore implements Extension {
-    /**
-     * Short, so that a second endpoint is tried soon: with a late response, the larger side of a split could lose
-     * against the smaller.
-     */
-    private static final Duration HEDGE_DELAY = Duration.ofMillis(300);
-
     private static final Duration RESTORE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final int CONCURRENT_ACQUISITIONS = 16;
@@ -45,7 +42,7 @@ public final class ActdStore implements Extension {
     public static final class Id extends AbstractExtensionId<ActdStore> implements ExtensionIdProvider {
         @Override
         public ActdStore createExtension(ExtendedActorSystem system) {
-            return new ActdStore(system);
+            return StoreRegistry.get(system).defaultStore();
         }
 
         @Override
@@ -55,45 +52,34 @@ public final class ActdStore implements Extension {
     }
 
     private final ExtendedActorSystem system;
+    private final StoreConnection connection;
     private final Store store;
     private final String prefix;
     private final Duration sessionTimeout;
     private final ServiceRegistry services;
     private final LoggingAdapter log;
-    private final AtomicBoolean shutsDownOnRestore = new AtomicBoolean();
-    private final AtomicBoolean restored = new AtomicBoolean();
+    private final AtomicBoolean polls = new AtomicBoolean();
     private @Nullable CompletableFuture<Session> session; // guarded by this
 
     /** The latest acquisitions of leases, oldest first. Guarded by itself. */
     private final Queue<CompletionStage<?>> acquisitions = new ArrayDeque<>();
 
-    private ActdStore(ExtendedActorSystem system) {
-        var settings = ActdSettings.of(system.settings().config());
+    /** @param isDefault whether the settings are those under {@code actd} */
+    ActdStore(ExtendedActorSystem system, ActdSettings settings, StoreConnection connection, boolean isDefault) {
         this.system = system;
         this.prefix = settings.prefix();
         this.sessionTimeout = settings.sessionTimeout();
-        // The client is the first to parse the contents of the files.
-        this.store = ActdSettings.read(
-                "tls",
-                ActdSettings.TLS_EXAMPLE,
-                path -> Store.connect(settings.client()
-                        .withHedgeDelay(HEDGE_DELAY)
-                        .withInterceptor(new RestoreDetector(this::onRestore))));
-        try {
-            this.services = ActdSettings.read(
-                    "service-prefix",
-                    ActdSettings.SERVICE_PREFIX_EXAMPLE,
-                    path -> new ServiceRegistry(store, sessionTimeout, settings.servicePrefix()));
-        } catch (ConfigException e) {
-            store.close();
-            throw e;
-        }
+        this.connection = connection;
+        this.store = connection.client();
+        this.services = ActdSettings.read(
+                "service-prefix",
+                ActdSettings.SERVICE_PREFIX_EXAMPLE,
+                path -> new ServiceRegistry(store, sessionTimeout, settings.servicePrefix()));
         this.log = Logging.getLogger(system, ActdStore.class);
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "actd", this::close);
-        system.registerOnTermination(store::close);
         // An embedded store has no members yet, and reports its own errors.
-        if (!system.settings().config().hasPath("actd.embedded.role")) openFirstSession();
+        if (isDefault && !system.settings().config().hasPath("actd.embedded.role")) openFirstSession();
     }
 
     private void openFirstSession() {
@@ -112,6 +98,27 @@ public final class ActdStore implements Extension {
     /** The extension of an actor system. */
     public static ActdStore get(ClassicActorSystemProvider system) {
         return ID.get(system);
+    }
+
+    /**
+     * The store of a journal, snapshot store, durable state store or read journal of actd. Plugins with equal
+     * endpoints, credentials and TLS files share a client. If their prefixes are equal too, they get the same instance.
+     *
+     * @param pluginId the path of the plugin in the configuration, such as {@code actd.journal}
+     * @throws com.typesafe.config.ConfigException if that is not a plugin of actd, if one of its settings is invalid,
+     *     or if the ID is already in use for another store
+     */
+    public static ActdStore forPlugin(ClassicActorSystemProvider system, String pluginId) {
+        return forPlugin(system, pluginId, ConfigFactory.empty());
+    }
+
+    /**
+     * Like {@link #forPlugin(ClassicActorSystemProvider, String)}, for a plugin that is configured at run time.
+     *
+     * @param config has the plugin at the path {@code pluginId}, and falls back to the actor system's configuration
+     */
+    public static ActdStore forPlugin(ClassicActorSystemProvider system, String pluginId, Config config) {
+        return StoreRegistry.get(system).forPlugin(pluginId, config);
     }
 
     /** The client, also for the application's own use. */
@@ -140,7 +147,8 @@ public final class ActdStore implements Extension {
      * has lost.
      */
     public void shutDownOnRestore() {
-        if (!shutsDownOnRestore.getAndSet(true)) pollLater();
+        connection.shutDownOnRestore();
+        if (!polls.getAndSet(true)) pollLater();
     }
 
     private void pollLater() {
@@ -150,18 +158,9 @@ public final class ActdStore implements Extension {
         system.scheduler().scheduleOnce(RESTORE_CHECK_INTERVAL, poll, system.dispatcher());
     }
 
-    private void onRestore(String evidence) {
-        if (!shutsDownOnRestore.get() || restored.getAndSet(true)) return;
-        log.error(
-                "shutting down: the store was restored from a backup or recreated"
-                        + " ({}), so entities may have state that it has lost",
-                evidence);
-        system.dispatcher().execute(() -> CoordinatedShutdown.get(system).run(new StoreRestored()));
-    }
-
     /** Throws an {@link IllegalStateException} if {@link #shutDownOnRestore} has noticed a restore. */
     public void checkNotRestored() {
-        if (restored.get()) {
+        if (connection.isRestored()) {
             throw new IllegalStateException("the store was restored from a backup, so this node must restart");
         }
     }

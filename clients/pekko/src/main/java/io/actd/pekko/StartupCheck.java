@@ -37,7 +37,7 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
                 requirePekko1(system, config.getString(path));
             }
         }
-        ActdSettings.of(config);
+        ActdSettings.of(config).checkPlugins(config);
         if (config.hasPath("actd.embedded")) requireEmbeddedConf(config);
         // The guide of Cluster Bootstrap assigns this list, which would leave a node without its member.
         if (config.hasPath(SET_BY_EMBEDDED_CONF)

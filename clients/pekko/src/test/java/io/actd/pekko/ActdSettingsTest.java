@@ -21,6 +21,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ActdSettingsTest {
+    private static final String FIRST_STORE_AND_PLUGIN = """
+            actd { endpoints = "https://a:1", user = shop, password = secret, tls.trusted-ca = pom.xml }
+            eu.journal.class = io.actd.pekko.persistence.ActdJournal
+            """;
+
     /** A substitution finds the variables as it finds those of the environment: as strings at the root. */
     private static Settings client(String application, Map<String, String> variables) {
         var config = ConfigFactory.parseString(application)
@@ -105,6 +110,46 @@ class ActdSettingsTest {
                 .getMessage();
         assertTrue(text.startsWith("Invalid value at '" + setting + "'"), text);
         assertTrue(text.contains("for example: " + setting + " = "), text);
+        assertFalse(text.contains("secret"), text);
+    }
+
+    private static ActdSettings plugin(String settings) {
+        var config = ConfigFactory.load(ConfigFactory.parseString(FIRST_STORE_AND_PLUGIN + settings));
+        return ActdSettings.of(config).forPlugin("eu.journal", config);
+    }
+
+    @Test
+    void pluginWithOnlyAPrefix_inheritsTheClient() {
+        var settings = plugin("eu.journal.prefix = eu/");
+        assertEquals("eu/", settings.prefix());
+        assertEquals(plugin("").client(), settings.client());
+        assertEquals(new Settings.Login("shop", "secret"), settings.client().login());
+    }
+
+    @Test
+    void pluginWithEndpoints_inheritsOnlyThePrefix() {
+        var settings = plugin("eu.journal.endpoints = \"https://eu:1\"");
+        assertEquals(Settings.of("https://eu:1"), settings.client());
+        assertEquals("pekko/", settings.prefix());
+        assertEquals(
+                Settings.of("https://eu:1").withLogin("eu", ""),
+                plugin("eu.journal { endpoints = \"https://eu:1\", user = eu }").client());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "eu.journal.endpoints = []",
+                "eu.journal.endpoints = null, eu.journal.user = eu",
+                "eu.journal.prefix = [eu]",
+                "eu.journal.user = \"\", eu.journal { endpoints = \"eu:1\", password = secret }",
+                "eu.journal.tls.trusted-ca = missing.crt, eu.journal.endpoints = \"eu:1\""
+            })
+    void invalidSettingOfAPlugin_failsTheStartWithItsFullPath(String wrong) {
+        var settings = FIRST_STORE_AND_PLUGIN + "pekko.actor.provider = local\n" + wrong;
+        var text = assertThrows(ConfigException.class, () -> TestActorSystems.start("a:1", settings))
+                .getMessage();
+        assertTrue(text.startsWith("Invalid value at '" + wrong.split(" ")[0] + "'"), text);
         assertFalse(text.contains("secret"), text);
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import com.typesafe.config.ConfigException;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Store;
@@ -90,6 +91,16 @@ class LeaseIT {
         assertFalse(first.checkLease());
         assertTrue(done(second.acquire()));
         assertFalse(done(first.acquire()));
+    }
+
+    @Test
+    void leaseWithItsOwnEndpoints_isRejected(ActdCluster cluster) {
+        one.terminate();
+        one = TestActorSystems.start(
+                cluster.endpoints(), "eu-lease { lease-class = io.actd.pekko.ActdLease, endpoints = \"eu:1\" }");
+        var failure =
+                assertThrows(ConfigException.class, () -> LeaseProvider.get(one).getLease("a", "eu-lease", "owner"));
+        assertTrue(failure.getMessage().contains("all leases use actd.endpoints"), failure.getMessage());
     }
 
     @Test

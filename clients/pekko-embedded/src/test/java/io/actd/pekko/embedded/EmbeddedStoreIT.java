@@ -218,6 +218,29 @@ class EmbeddedStoreIT {
 
     @Test
     @Tag("slow")
+    void journalWithItsOwnEndpointsAndTls_writesOnlyToThatStore() throws Exception {
+        new TestCa(dir, "ca.crt").issue("node", "node", "127.0.0.1");
+        var tls = """
+                tls { trusted-ca = "%1$s/ca.crt", certificate = "%1$s/node.crt", key = "%1$s/node.key" }
+                """.formatted(dir);
+        var external = start(1, SINGLE + "actd." + tls);
+        var application = start(2, SINGLE + """
+                actd.embedded.name = n1
+                eu-journal = ${actd.journal} { endpoints = "https://127.0.0.1:%d", prefix = "eu/", %s }
+                pekko.persistence.journal.plugin = eu-journal
+                """.formatted(ports[1], tls));
+        formCluster(external);
+        formCluster(application);
+        awaitReady(external, application);
+
+        assertEquals(1L, count(application));
+        assertTrue(ActdStore.get(external).store().get("eu/journal-id/counter").isPresent());
+        assertEquals(
+                0, ActdStore.get(application).store().getAll(Keys.prefix("eu/")).count());
+    }
+
+    @Test
+    @Tag("slow")
     void memberCannotStart_nodeShutsDown() throws Exception {
         assertThrows(ConfigException.class, () -> start(2, "actd.embedded.flags.no-such-flag = 1"));
         try (var taken = new ServerSocket(ports[2], 1, InetAddress.getLoopbackAddress())) {

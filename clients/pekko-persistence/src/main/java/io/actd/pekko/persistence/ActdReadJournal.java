@@ -70,13 +70,12 @@ public final class ActdReadJournal
     private final EventLoader loader;
     private final SliceQueries slices;
 
-    ActdReadJournal(ExtendedActorSystem system, String writePlugin) {
-        var shared = ActdStore.get(system);
+    ActdReadJournal(ExtendedActorSystem system, ActdStore shared, EventAdapters adapters) {
         var store = shared.store().async();
         this.keys = new JournalKeys(shared.prefix());
         this.reader = new EventReader(store, keys, SerializationExtension.get(system));
         this.feed = new KeyFeed(shared.store());
-        this.adapters = Persistence.get(system).adaptersFor(writePlugin);
+        this.adapters = adapters;
         this.loader = new EventLoader(store, keys, SerializationExtension.get(system));
         this.slices = new SliceQueries(keys, feed, loader, Persistence.get(system), this::adapt);
     }

@@ -3,6 +3,7 @@ package io.actd.pekko.persistence;
 import com.typesafe.config.Config;
 import io.actd.pekko.ActdStore;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
 
 /** The plugin {@code actd.query}, for Pekko Persistence Query. */
@@ -10,9 +11,11 @@ public final class ActdReadJournalProvider implements ReadJournalProvider {
     private final ActdReadJournal journal;
 
     /** Called by Pekko. */
-    public ActdReadJournalProvider(ExtendedActorSystem system, Config config) {
-        ActdStore.get(system).shutDownOnRestore();
-        this.journal = new ActdReadJournal(system, config.getString("write-plugin"));
+    public ActdReadJournalProvider(ExtendedActorSystem system, Config config, String pluginId) {
+        var shared = ActdStore.forPlugin(system, pluginId, config.atPath(pluginId));
+        shared.shutDownOnRestore();
+        var adapters = Persistence.get(system).adaptersFor(config.getString("write-plugin"), config);
+        this.journal = new ActdReadJournal(system, shared, adapters);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.actd.pekko.persistence;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import com.typesafe.config.Config;
 import io.actd.client.AsyncStore;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
@@ -44,10 +45,10 @@ public final class ActdSnapshotStore extends SnapshotStore {
     private @Nullable SnapshotMetadata failedSave;
 
     /** Called by Pekko. */
-    public ActdSnapshotStore() {
+    public ActdSnapshotStore(Config config, String pluginId) {
         var system = context().system();
         StartupCheck.requirePekko1(system, "actd.snapshot");
-        var shared = ActdStore.get(system);
+        var shared = ActdStore.forPlugin(system, pluginId, config.atPath(pluginId));
         shared.shutDownOnRestore();
         this.store = shared.store().async();
         this.serialization = SerializationExtension.get(system);

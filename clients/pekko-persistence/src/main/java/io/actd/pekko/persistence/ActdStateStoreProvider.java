@@ -1,5 +1,7 @@
 package io.actd.pekko.persistence;
 
+import com.typesafe.config.Config;
+import io.actd.pekko.ActdStore;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.state.DurableStateStoreProvider;
 import org.apache.pekko.persistence.state.javadsl.DurableStateStore;
@@ -9,8 +11,8 @@ public final class ActdStateStoreProvider implements DurableStateStoreProvider {
     private final StateStore store;
 
     /** Called by Pekko. */
-    public ActdStateStoreProvider(ExtendedActorSystem system) {
-        this.store = new StateStore(system);
+    public ActdStateStoreProvider(ExtendedActorSystem system, Config config, String pluginId) {
+        this.store = new StateStore(system, ActdStore.forPlugin(system, pluginId, config.atPath(pluginId)));
     }
 
     @Override

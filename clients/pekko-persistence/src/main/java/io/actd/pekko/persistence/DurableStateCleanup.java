@@ -1,5 +1,6 @@
 package io.actd.pekko.persistence;
 
+import io.actd.pekko.ActdStore;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -9,9 +10,25 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 public final class DurableStateCleanup {
     private final StateStore states;
 
-    /** Uses the store and the prefix that the actor system configures under {@code actd}. */
+    /**
+     * Uses the store of the actor system's default plugin for durable state if that is actd's, or else of
+     * {@code actd.state}.
+     */
     public DurableStateCleanup(ClassicActorSystemProvider system) {
-        this.states = new StateStore((ExtendedActorSystem) system.classicSystem());
+        this(system, DefaultPlugins.stateStore(system, "actd.state"));
+    }
+
+    /**
+     * Uses the store of the given plugin.
+     *
+     * @throws com.typesafe.config.ConfigException if that is not a plugin of actd
+     */
+    public DurableStateCleanup(ClassicActorSystemProvider system, String pluginId) {
+        this(system, ActdStore.forPlugin(system, pluginId));
+    }
+
+    DurableStateCleanup(ClassicActorSystemProvider system, ActdStore store) {
+        this.states = new StateStore((ExtendedActorSystem) system.classicSystem(), store);
     }
 
     /**

@@ -75,7 +75,8 @@ public final class JournalMigration {
      * Starts the plugins of both sides.
      *
      * @param system a classic actor system with the application's serializers and event adapters
-     * @throws IllegalArgumentException if both sides have the same journal or read journal
+     * @throws IllegalArgumentException if both sides have the same journal or read journal, if two journals of actd
+     *     have the same store and prefix, or if a read journal of actd has another store than its journal
      * @throws com.typesafe.config.ConfigException if a plugin is not configured
      */
     public JournalMigration(ActorSystem system, Plugins source, Plugins target) {
@@ -85,6 +86,10 @@ public final class JournalMigration {
         this.system = system;
         this.source = new MigrationEndpoint(system, source);
         this.target = new MigrationEndpoint(system, target);
+        if (this.source.sharesEventsWith(this.target)) {
+            throw new IllegalArgumentException(
+                    source.journal + " and " + target.journal + " have the same endpoints and the same prefix");
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.actd.pekko.persistence;
 
 import com.typesafe.config.ConfigValueFactory;
+import io.actd.pekko.ActdStore;
 import io.actd.pekko.persistence.JournalMigration.Plugins;
 import io.actd.pekko.persistence.MigrationActor.Identity;
 import java.util.ArrayList;
@@ -51,6 +52,16 @@ final class MigrationEndpoint {
                 config.getString(plugins.snapshotStore() + ".class").equals(ActdSnapshotStore.class.getName());
         this.queries = PersistenceQuery.get(system).getReadJournalFor(ReadJournal.class, plugins.readJournal());
         this.adapters = Persistence.get(system).adaptersFor(plugins.journal());
+        if (isActdJournal
+                && queries instanceof ActdReadJournal
+                && !sameStore(plugins.journal(), plugins.readJournal())) {
+            throw new IllegalArgumentException(plugins.readJournal() + " does not read the store of "
+                    + plugins.journal() + "; set " + plugins.readJournal() + ".write-plugin = " + plugins.journal());
+        }
+    }
+
+    private boolean sameStore(String pluginId, String otherPluginId) {
+        return ActdStore.forPlugin(system, pluginId).equals(ActdStore.forPlugin(system, otherPluginId));
     }
 
     private <Q> Q query(Class<Q> type) {
@@ -98,6 +109,10 @@ final class MigrationEndpoint {
                 .concatLazy(Source.lazySource(() -> offset.equals(last.get())
                         ? Source.<EventEnvelope>empty()
                         : after(query, tag, Objects.requireNonNull(last.get()))));
+    }
+
+    boolean sharesEventsWith(MigrationEndpoint other) {
+        return isActdJournal && other.isActdJournal && sameStore(plugins.journal(), other.plugins.journal());
     }
 
     boolean sharesSnapshotsWith(MigrationEndpoint other) {

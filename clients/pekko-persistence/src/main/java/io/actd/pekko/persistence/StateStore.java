@@ -45,8 +45,8 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     private final long writer = new SecureRandom().nextLong();
     private final PerIdSequencer sequencer = new PerIdSequencer();
 
-    StateStore(ExtendedActorSystem system) {
-        this.shared = ActdStore.get(system);
+    StateStore(ExtendedActorSystem system, ActdStore shared) {
+        this.shared = shared;
         shared.shutDownOnRestore();
         this.store = shared.store().async();
         this.feed = new KeyFeed(shared.store());

@@ -94,7 +94,7 @@ class CleanupIT {
         for (var event : List.of("a", "b", "c")) write(ledger, event, "all", event, "");
         Ledger.ask(ledger, new Ledger.Save("state"));
         Ledger.ask(ledger, new Ledger.Delete(1));
-        join(new StateStore((ExtendedActorSystem) system).upsertObject(id, 1, "state", "all"));
+        join(new StateStore((ExtendedActorSystem) system, ActdStore.get(system)).upsertObject(id, 1, "state", "all"));
     }
 
     @Test
@@ -245,7 +245,7 @@ class CleanupIT {
 
     @Test
     void durableState_runningWriterFailsAndRevisionsStartAgain() {
-        var states = new StateStore((ExtendedActorSystem) system);
+        var states = new StateStore((ExtendedActorSystem) system, ActdStore.get(system));
         join(states.upsertObject("p", 1, "one", "t"));
         join(states.deleteObject("p", 2));
         join(new DurableStateCleanup(system).deleteState("p"));

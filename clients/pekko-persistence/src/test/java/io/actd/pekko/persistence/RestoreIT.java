@@ -3,10 +3,12 @@ package io.actd.pekko.persistence;
 import static io.actd.pekko.persistence.EntityMigration.join;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.actd.pekko.ActdHealthCheck;
+import io.actd.pekko.ActdStore;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
@@ -43,6 +45,7 @@ class RestoreIT {
     void restoreWithOrWithoutBump_shutsDownTheApplication() throws Exception {
         ActorSystem first;
         ActorRef stale;
+        ActorSystem withSecondStore;
         try (var member = member("original")) {
             first = application();
             stale = Ledger.of(first, "p");
@@ -50,6 +53,10 @@ class RestoreIT {
             run("../../bin/actdctl", "--endpoints=" + url, "--dial-timeout=30s", "snapshot", "save", dir + "/backup");
             Ledger.write(stale, "lost");
             assertTrue(join(new ActdHealthCheck(first).get()));
+            withSecondStore = application("""
+                    actd { endpoints = "http://127.0.0.1:1", journal.endpoints = "%1$s", snapshot.endpoints = "%1$s" }
+                    """.formatted(url));
+            assertEquals(2L, Ledger.<Long>ask(Ledger.of(withSecondStore, "p"), Ledger.Ask.SEQUENCE));
         }
         restore("plain", 0);
         ActorSystem idle;
@@ -59,6 +66,12 @@ class RestoreIT {
                 assertTrue(failure.contains("restored from a backup"), failure);
             }
             assertNoticed(first);
+            Polling.await(
+                    "the shutdown", Duration.ofMinutes(1), CoordinatedShutdown.get(withSecondStore)::getShutdownReason);
+            assertThrows(
+                    IllegalStateException.class,
+                    ActdStore.forPlugin(withSecondStore, "actd.journal")::checkNotRestored);
+            ActdStore.get(withSecondStore).checkNotRestored();
             idle = application();
             assertEquals(List.of("kept"), Ledger.ask(Ledger.of(idle, "p"), Ledger.Ask.EVENTS));
             assertTrue(join(new ActdHealthCheck(idle).get()));
@@ -77,14 +90,19 @@ class RestoreIT {
         assertFalse(join(new ActdHealthCheck(system).get()));
     }
 
-    /** Its actors outlive the shutdown, so that the test can see what they may do during it. */
     private ActorSystem application() {
-        var system = ActorSystem.create("shop", ConfigFactory.load(ConfigFactory.parseString("""
+        return application("");
+    }
+
+    /** Its actors outlive the shutdown, so that the test can see what they may do during it. */
+    private ActorSystem application(String more) {
+        var system =
+                ActorSystem.create("shop", ConfigFactory.load(ConfigFactory.parseString("""
                 actd.endpoints = "%s"
                 pekko { loglevel = OFF, stdout-loglevel = OFF }
                 pekko.coordinated-shutdown { terminate-actor-system = off, run-by-actor-system-terminate = off }
                 pekko.persistence { journal.plugin = actd.journal, snapshot-store.plugin = actd.snapshot }
-                """.formatted(url))));
+                """.formatted(url) + more)));
         systems.add(system);
         return system;
     }

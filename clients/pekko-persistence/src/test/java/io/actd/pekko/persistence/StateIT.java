@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
+import io.actd.pekko.ActdStore;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -86,7 +87,7 @@ class StateIT {
     void revisionOfDelete_isReusableOnlyBySameWriter() throws Exception {
         get(store.upsertObject("again", 1, "one", ""));
         get(store.deleteObject("again", 2));
-        var other = new StateStore((ExtendedActorSystem) system);
+        var other = new StateStore((ExtendedActorSystem) system, ActdStore.get(system));
         assertThrows(ExecutionException.class, () -> get(other.upsertObject("again", 2, "stale", "")));
         get(store.upsertObject("again", 2, "two", ""));
         assertThrows(

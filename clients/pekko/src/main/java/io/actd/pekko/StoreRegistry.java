@@ -1,0 +1,93 @@
+package io.actd.pekko;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.actd.client.Settings;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+
+/** The stores of one actor system. Each is opened at its first use, and remains until the system terminates. */
+final class StoreRegistry implements Extension {
+    private static final String WRITE_PLUGIN = "write-plugin";
+
+    private static final AbstractExtensionId<StoreRegistry> ID = new AbstractExtensionId<>() {
+        @Override
+        public StoreRegistry createExtension(ExtendedActorSystem system) {
+            return new StoreRegistry(system);
+        }
+    };
+
+    private record Location(Settings client, String prefix) {
+        static Location of(ActdSettings settings) {
+            return new Location(settings.client(), settings.prefix());
+        }
+    }
+
+    private final ExtendedActorSystem system;
+    private final ActdSettings defaults;
+
+    // All are guarded by this.
+    private final Map<Settings, StoreConnection> connections = new HashMap<>();
+    private final Map<Location, ActdStore> stores = new HashMap<>();
+    private final Map<String, Location> plugins = new HashMap<>();
+
+    private StoreRegistry(ExtendedActorSystem system) {
+        this.system = system;
+        this.defaults = ActdSettings.of(system.settings().config());
+    }
+
+    static StoreRegistry get(ClassicActorSystemProvider system) {
+        return ID.get(system);
+    }
+
+    synchronized ActdStore defaultStore() {
+        return open(defaults);
+    }
+
+    /** See {@link ActdStore#forPlugin(ClassicActorSystemProvider, String, Config)}. */
+    synchronized ActdStore forPlugin(String pluginId, Config runtimeConfig) {
+        var config = runtimeConfig.withFallback(system.settings().config());
+        var block = config.getConfig(pluginId);
+        var inherited = block.hasPath(WRITE_PLUGIN) ? writePlugin(pluginId, block) : defaults;
+        return open(register(pluginId, inherited.forPlugin(pluginId, config)));
+    }
+
+    /**
+     * Pekko passes a read journal only its own block, so a journal that is configured at run time is looked up there.
+     */
+    private ActdSettings writePlugin(String readJournalId, Config block) {
+        var config = block.withFallback(system.settings().config());
+        var named = block.getString(WRITE_PLUGIN);
+        var journalId = named.isEmpty() ? config.getString("pekko.persistence.journal.plugin") : named;
+        if (journalId.isEmpty() || !config.hasPath(journalId)) {
+            throw new ConfigException.BadValue(
+                    readJournalId + "." + WRITE_PLUGIN,
+                    "the actor system's configuration has no journal '" + journalId + "'; if it is configured at run"
+                            + " time, add: " + readJournalId + "." + journalId + " = ${" + journalId + "}");
+        }
+        return register(journalId, defaults.forPlugin(journalId, config));
+    }
+
+    /** Prevents that a query or a cleanup uses another store than a plugin that was configured at run time. */
+    private ActdSettings register(String pluginId, ActdSettings settings) {
+        var location = Location.of(settings);
+        if (!plugins.computeIfAbsent(pluginId, id -> location).equals(location)) {
+            throw new ConfigException.BadValue(
+                    pluginId,
+                    "this plugin ID is already in use with other endpoints, credentials or another prefix;"
+                            + " give a plugin that is configured at run time an ID of its own");
+        }
+        return settings;
+    }
+
+    private ActdStore open(ActdSettings settings) {
+        var connection = connections.computeIfAbsent(settings.client(), same -> new StoreConnection(system, settings));
+        return stores.computeIfAbsent(
+                Location.of(settings),
+                location -> new ActdStore(system, settings, connection, location.equals(Location.of(defaults))));
+    }
+}
