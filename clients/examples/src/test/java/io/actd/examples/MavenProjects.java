@@ -198,12 +198,27 @@ final class MavenProjects {
         return run(dir.resolve(name), mainCommand(jdk, name, options));
     }
 
+    /** Compiles a file of Scala. The project must depend on {@code scala-compiler}, and be built. */
+    void compileScala(Path jdk, String name, String source) throws IOException, InterruptedException {
+        write(name + "/Main.scala", source);
+        Files.createDirectories(dir.resolve(name).resolve("target/classes"));
+        var command = javaCommand(jdk, name);
+        command.addAll(List.of("scala.tools.nsc.Main", "-usejavacp", "-d", "target/classes", "Main.scala"));
+        run(dir.resolve(name), command);
+    }
+
     List<String> mainCommand(Path jdk, String name, String... options) throws IOException {
+        var command = javaCommand(jdk, name, options);
+        command.add("Main");
+        return command;
+    }
+
+    private List<String> javaCommand(Path jdk, String name, String... options) throws IOException {
         var command = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
         command.addAll(List.of(JVM_OPTIONS.split(" +")));
         command.addAll(List.of(options));
         var classes = dir.resolve(name).resolve("target/classes");
-        command.addAll(List.of("-cp", classes + File.pathSeparator + classPath(name), "Main"));
+        command.addAll(List.of("-cp", classes + File.pathSeparator + classPath(name)));
         return command;
     }
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SupportedVersionsIT {
     private static final List<String> JAVA_TUTORIAL = List.of("docs/tutorials/java.md");
     private static final List<String> PEKKO_TUTORIAL = List.of("docs/tutorials/pekko.md");
+    private static final List<String> PEKKO_REFERENCE = List.of("docs/reference/pekko.md");
     private static final String MAIN = "/src/main/java/Main.java";
 
     private static Path jdk;
@@ -54,6 +55,7 @@ class SupportedVersionsIT {
         // pekko-discovery stays at the version of this build, so the test allows mixed versions.
         createPluginProject("newest", "2.13", "1.7.0", "1.2.1");
         createProjectWithAnyVersion();
+        createScalaProject();
         createTutorials();
         mavenOutput = projects.build();
     }
@@ -92,6 +94,14 @@ class SupportedVersionsIT {
                     public String current() { return System.getProperty("pekko.version"); }
                 }
                 """);
+    }
+
+    private static void createScalaProject() throws IOException {
+        projects.create(
+                "scala",
+                dependency("org.scala-lang", "scala-compiler", "2.13.18")
+                        + pekko("persistence-typed_2.13", "1.7.0")
+                        + String.join("", blocks(PEKKO_REFERENCE, "xml")));
     }
 
     private static void createTutorials() throws IOException {
@@ -147,9 +157,35 @@ class SupportedVersionsIT {
                         "snapshot: tea",
                         "replayed: milk",
                         "events: [tea, milk, sugar]",
+                        "last: 3",
                         "state: open"),
-                output.lines().filter(line -> line.matches("[a-z]+: .*")).toList(),
+                results(output),
                 output);
+    }
+
+    @Test
+    void scalaProgram_runsQueriesAndProjections(ActdCluster cluster) throws Exception {
+        var example = take(blocks(PEKKO_REFERENCE, "scala"), "ActdProjection");
+        projects.compileScala(jdk, "scala", template("Scala", example));
+        var output = projects.runMain(jdk, "scala", "-Dendpoints=" + cluster.endpoints());
+
+        assertEquals(
+                List.of(
+                        "carts: cart|2",
+                        "last: 2, -1",
+                        "orders: order|1, order|2",
+                        "states: open, paid",
+                        "sold: 2",
+                        "copied: paid",
+                        "offset: :1:order|2",
+                        "receipt: tea",
+                        "parcel: tea, milk, tea"),
+                results(output),
+                output);
+    }
+
+    private static List<String> results(String output) {
+        return output.lines().filter(line -> line.matches("[a-z]+: .*")).toList();
     }
 
     @ParameterizedTest

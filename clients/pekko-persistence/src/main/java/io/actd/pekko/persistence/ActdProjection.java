@@ -5,11 +5,14 @@ import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.pekko.ActdStore;
 import io.actd.pekko.persistence.ProjectionDefinition.AsyncHandler;
+import io.actd.pekko.persistence.ProjectionDefinition.Mode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -17,12 +20,15 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.javadsl.SourceProvider;
+import scala.Function0;
+import scala.collection.immutable.Seq;
 
 /**
  * Runs and manages projections that keep their offsets in the store, in the keys {@code PREFIX projection/NAME/KEY}.
  *
- * <p>For a source of {@code eventsBySlices}, the range of slices replaces the key of the {@code ProjectionId}, as in
- * {@code slices-0000-0511}. The workers of one name share their progress, so their number can change at any time.
+ * <p>For a source of {@code eventsBySlices} or {@code changesBySlices}, the range of slices replaces the key of the
+ * {@code ProjectionId}, as in {@code slices-0000-0511}. The workers of one name share their progress, so their number
+ * can change at any time.
  *
  * <p>All methods throw an {@link IllegalArgumentException} if the name of the projection contains a slash.
  *
@@ -33,7 +39,7 @@ public final class ActdProjection {
     /**
      * Updates the results of a projection.
      *
-     * @param <E> the type of the envelopes
+     * @param <E> the type of the envelopes, or of their groups
      */
     @FunctionalInterface
     public interface Handler<E> {
@@ -67,11 +73,9 @@ public final class ActdProjection {
     /** Like {@link #exactlyOnce(ProjectionId, SourceProvider, Handler)}, with a recovery strategy or an observer. */
     public static <E> Behavior<Void> exactlyOnce(
             ProjectionId id, SourceProvider<Offset, E> source, Handler<E> handler, ProjectionOptions<E> options) {
-        AsyncHandler<E> async = (transaction, envelope) -> {
-            handler.process(transaction, envelope);
-            return CompletableFuture.completedFuture(Done.getInstance());
-        };
-        return ProjectionWorker.create(new ProjectionDefinition<E>(id, source, () -> async, false, options));
+        var async = new TransactionHandler<E, E>(handler, single -> single.get(0));
+        return ProjectionWorker.create(
+                new ProjectionDefinition<E>(id, source, () -> async, Mode.EXACTLY_ONCE, options));
     }
 
     /**
@@ -95,8 +99,133 @@ public final class ActdProjection {
             SourceProvider<Offset, E> source,
             Supplier<? extends org.apache.pekko.projection.javadsl.Handler<E>> handlers,
             ProjectionOptions<E> options) {
-        return ProjectionWorker.create(
-                new ProjectionDefinition<E>(id, source, () -> new PekkoHandler<E>(handlers.get()), true, options));
+        Supplier<AsyncHandler<E>> async = () -> new PekkoHandler<E, E>(handlers.get(), single -> single.get(0));
+        return ProjectionWorker.create(new ProjectionDefinition<E>(id, source, async, Mode.AT_LEAST_ONCE, options));
+    }
+
+    /**
+     * Like {@link #exactlyOnce(ProjectionId, SourceProvider, Handler)}, for a handler that takes groups of envelopes,
+     * as {@code pekko.projection.grouped} specifies. One transaction writes the results and the offset of a group. If
+     * it conflicts or exceeds the store's limits, the handler gets the envelopes again in smaller groups. The
+     * {@link RecoveryStrategy} retries or skips a whole group.
+     *
+     * @param handler gets an unmodifiable list that is never empty
+     */
+    public static <E> Behavior<Void> groupedWithin(
+            ProjectionId id, SourceProvider<Offset, E> source, Handler<List<E>> handler) {
+        return groupedWithin(id, source, handler, ProjectionOptions.defaults());
+    }
+
+    /** Like {@link #groupedWithin(ProjectionId, SourceProvider, Handler)}, with options. */
+    public static <E> Behavior<Void> groupedWithin(
+            ProjectionId id, SourceProvider<Offset, E> source, Handler<List<E>> handler, ProjectionOptions<E> options) {
+        var async = new TransactionHandler<E, List<E>>(handler, List::copyOf);
+        return ProjectionWorker.create(new ProjectionDefinition<E>(id, source, () -> async, Mode.GROUPED, options));
+    }
+
+    /**
+     * Like {@link #atLeastOnce(ProjectionId, SourceProvider, Supplier)}, for a handler that takes groups of envelopes,
+     * as {@code pekko.projection.grouped} specifies. The offset is saved after each group. The {@link RecoveryStrategy}
+     * retries or skips a whole group.
+     *
+     * @param handlers creates a handler at each start and restart, which gets unmodifiable lists that are never empty
+     */
+    public static <E> Behavior<Void> groupedWithinAsync(
+            ProjectionId id,
+            SourceProvider<Offset, E> source,
+            Supplier<? extends org.apache.pekko.projection.javadsl.Handler<List<E>>> handlers) {
+        return groupedWithinAsync(id, source, handlers, ProjectionOptions.defaults());
+    }
+
+    /** Like {@link #groupedWithinAsync(ProjectionId, SourceProvider, Supplier)}, with options. */
+    public static <E> Behavior<Void> groupedWithinAsync(
+            ProjectionId id,
+            SourceProvider<Offset, E> source,
+            Supplier<? extends org.apache.pekko.projection.javadsl.Handler<List<E>>> handlers,
+            ProjectionOptions<E> options) {
+        Supplier<AsyncHandler<E>> async = () -> new PekkoHandler<E, List<E>>(handlers.get(), List::copyOf);
+        return ProjectionWorker.create(new ProjectionDefinition<E>(id, source, async, Mode.GROUPED, options));
+    }
+
+    /** {@link #exactlyOnce(ProjectionId, SourceProvider, Handler)} for Scala. */
+    public static <E> Behavior<Void> exactlyOnce(
+            ProjectionId id,
+            org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> source,
+            Handler<E> handler) {
+        return exactlyOnce(id, source, handler, ProjectionOptions.defaults());
+    }
+
+    /** {@link #exactlyOnce(ProjectionId, SourceProvider, Handler, ProjectionOptions)} for Scala. */
+    public static <E> Behavior<Void> exactlyOnce(
+            ProjectionId id,
+            org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> source,
+            Handler<E> handler,
+            ProjectionOptions<E> options) {
+        return exactlyOnce(id, ScalaProjectionAdapters.source(source), handler, options);
+    }
+
+    /** {@link #atLeastOnce(ProjectionId, SourceProvider, Supplier)} for Scala. */
+    public static <E> Behavior<Void> atLeastOnce(
+            ProjectionId id,
+            org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> source,
+            Function0<org.apache.pekko.projection.scaladsl.Handler<E>> handlers) {
+        return atLeastOnce(id, source, handlers, ProjectionOptions.defaults());
+    }
+
+    /** {@link #atLeastOnce(ProjectionId, SourceProvider, Supplier, ProjectionOptions)} for Scala. */
+    public static <E> Behavior<Void> atLeastOnce(
+            ProjectionId id,
+            org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> source,
+            Function0<org.apache.pekko.projection.scaladsl.Handler<E>> handlers,
+            ProjectionOptions<E> options) {
+        return atLeastOnce(
+                id,
+                ScalaProjectionAdapters.source(source),
+                () -> ScalaProjectionAdapters.<E, E>handler(handlers.apply(), envelope -> envelope),
+                options);
+    }
+
+    /** {@link #groupedWithin(ProjectionId, SourceProvider, Handler)} for Scala. */
+    public static <E> Behavior<Void> groupedWithin(
+            ProjectionId id,
+            org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> source,
+            Handler<Seq<E>> handler) {
+        return groupedWithin(id, source, handler, ProjectionOptions.defaults());
+    }
+
+    /** {@link #groupedWithin(ProjectionId, SourceProvider, Handler, ProjectionOptions)} for Scala. */
+    public static <E> Behavior<Void> groupedWithin(
+            ProjectionId id,
+            org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> source,
+            Handler<Seq<E>> handler,
+            ProjectionOptions<E> options) {
+        return groupedWithin(
+                id,
+                ScalaProjectionAdapters.source(source),
+                (transaction, group) -> handler.process(transaction, ScalaProjectionAdapters.toSeq(group)),
+                options);
+    }
+
+    /** {@link #groupedWithinAsync(ProjectionId, SourceProvider, Supplier)} for Scala. */
+    public static <E> Behavior<Void> groupedWithinAsync(
+            ProjectionId id,
+            org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> source,
+            Function0<org.apache.pekko.projection.scaladsl.Handler<Seq<E>>> handlers) {
+        return groupedWithinAsync(id, source, handlers, ProjectionOptions.defaults());
+    }
+
+    /** {@link #groupedWithinAsync(ProjectionId, SourceProvider, Supplier, ProjectionOptions)} for Scala. */
+    public static <E> Behavior<Void> groupedWithinAsync(
+            ProjectionId id,
+            org.apache.pekko.projection.scaladsl.SourceProvider<Offset, E> source,
+            Function0<org.apache.pekko.projection.scaladsl.Handler<Seq<E>>> handlers,
+            ProjectionOptions<E> options) {
+        return groupedWithinAsync(
+                id,
+                ScalaProjectionAdapters.source(source),
+                () -> ScalaProjectionAdapters.<List<E>, Seq<E>>handler(
+                        handlers.apply(), ScalaProjectionAdapters::toSeq),
+                options);
     }
 
     /**
@@ -166,10 +295,22 @@ public final class ActdProjection {
         return ActdStore.get(system).store().async();
     }
 
-    private record PekkoHandler<E>(org.apache.pekko.projection.javadsl.Handler<E> handler) implements AsyncHandler<E> {
+    /** @param argument converts the envelopes of a call to what the handler takes */
+    private record TransactionHandler<E, A>(Handler<A> handler, Function<List<E>, A> argument)
+            implements AsyncHandler<E> {
         @Override
-        public CompletionStage<Done> process(ProjectionTransaction transaction, E envelope) throws Exception {
-            return handler.process(envelope);
+        public CompletionStage<Done> process(ProjectionTransaction transaction, List<E> envelopes) {
+            handler.process(transaction, argument.apply(envelopes));
+            return CompletableFuture.completedFuture(Done.getInstance());
+        }
+    }
+
+    private record PekkoHandler<E, A>(
+            org.apache.pekko.projection.javadsl.Handler<A> handler, Function<List<E>, A> argument)
+            implements AsyncHandler<E> {
+        @Override
+        public CompletionStage<Done> process(ProjectionTransaction transaction, List<E> envelopes) throws Exception {
+            return handler.process(argument.apply(envelopes));
         }
 
         @Override

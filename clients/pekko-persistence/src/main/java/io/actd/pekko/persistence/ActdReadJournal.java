@@ -29,6 +29,7 @@ import org.apache.pekko.persistence.query.javadsl.CurrentEventsByTagQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByTagQuery;
+import org.apache.pekko.persistence.query.javadsl.PagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.PersistenceIdsQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.EventTimestampQuery;
@@ -48,10 +49,13 @@ import scala.jdk.javaapi.CollectionConverters;
  * <p>A {@code current…} query returns what was written before its stream started. The others continue with a watch. No
  * query returns events that were deleted before it started, or depends on history that the store has compacted. A
  * stream fails with a {@link StoreException} if a read fails; restart it from the last offset.
+ *
+ * <p>With Pekko 1.2 or newer, the instance is also a {@code CurrentLastSequenceNumberByPersistenceIdQuery}.
  */
-public final class ActdReadJournal
+public class ActdReadJournal
         implements PersistenceIdsQuery,
                 CurrentPersistenceIdsQuery,
+                PagedPersistenceIdsQuery,
                 EventsByPersistenceIdQuery,
                 CurrentEventsByPersistenceIdQuery,
                 EventsByTagQuery,
@@ -88,7 +92,20 @@ public final class ActdReadJournal
         return feed.current(Keys.prefix(keys.idIndex()), 0).map(this::persistenceId);
     }
 
-    /** {@link #currentPersistenceIds}, followed by new IDs. */
+    /**
+     * A page of the IDs of {@link #currentPersistenceIds()}, in the order of their bytes in UTF-8. It may include IDs
+     * that are added while the stream runs.
+     *
+     * @param afterId exclusive; the last ID of the previous page, which may have been deleted since
+     * @param limit the maximum number of IDs; {@link Long#MAX_VALUE} for all
+     * @throws IllegalArgumentException if the limit is not positive
+     */
+    @Override
+    public Source<String, NotUsed> currentPersistenceIds(Optional<String> afterId, long limit) {
+        return feed.ids(keys.idIndex(), afterId, limit);
+    }
+
+    /** {@link #currentPersistenceIds()}, followed by new IDs. */
     @Override
     public Source<String, NotUsed> persistenceIds() {
         return feed.live(Keys.prefix(keys.idIndex()), 0).map(this::persistenceId);
@@ -96,6 +113,14 @@ public final class ActdReadJournal
 
     private String persistenceId(KeyValue indexEntry) {
         return indexEntry.key().substring(keys.idIndex().length()).toString();
+    }
+
+    /**
+     * The sequence number of an entity's last event, also if that event is deleted. It is empty if the ID has had no
+     * event, or after an {@link EventSourcedCleanup}. The stage fails with a {@link StoreException} if the read fails.
+     */
+    public CompletionStage<Optional<Long>> currentLastSequenceNumberByPersistenceId(String id) {
+        return reader.highest(id);
     }
 
     /** The events with sequence numbers between both bounds, inclusive. An event's offset is its sequence number. */

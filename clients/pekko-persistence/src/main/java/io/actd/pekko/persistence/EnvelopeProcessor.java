@@ -1,10 +1,12 @@
 package io.actd.pekko.persistence;
 
 import io.actd.client.OutcomeUnknownException;
+import io.actd.client.Result;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
 import io.actd.client.StoreUnavailableException;
 import io.actd.pekko.ActdStore;
+import io.actd.pekko.persistence.ProjectionDefinition.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -27,7 +30,8 @@ import scala.util.control.NonFatal;
  * Calls the handler of a projection and commits its offsets, from one start of a worker to its stop or failure.
  *
  * <p>It works in steps on the dispatcher for blocking calls. A step handles as many envelopes as fit in one
- * transaction, and commits them. A pause and the delay of a retry lie between two steps, and so they hold no thread.
+ * transaction, and commits them. A pause and the delay of a retry lie between two steps, and so they hold no thread. A
+ * grouped handler is called once in a step, so its group is divided if the transaction conflicts or is too large.
  */
 final class EnvelopeProcessor<E> {
     private static final int MAX_CONFLICTS = 100;
@@ -74,7 +78,7 @@ final class EnvelopeProcessor<E> {
         this.status = status;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         this.recovery = options.recovery(config);
-        this.maxStepEnvelopes = projection.atLeastOnce()
+        this.maxStepEnvelopes = projection.mode() == Mode.AT_LEAST_ONCE
                 ? Math.max(1, saving.getInt("save-offset-after-envelopes"))
                 : Integer.MAX_VALUE;
         this.maxStepDuration = saving.getDuration("save-offset-after-duration");
@@ -143,27 +147,26 @@ final class EnvelopeProcessor<E> {
             long startNanos = System.nanoTime();
             int handled = 0;
             Throwable failure = null;
-            while (handled < Math.min(envelopes.size(), stepEnvelopes) && resumed.isDone() && !stopped.isDone()) {
-                failure = handle(transaction, envelopes.get(handled));
+            int limit = Math.min(envelopes.size(), stepEnvelopes);
+            int groupSize = projection.mode() == Mode.GROUPED ? limit : 1;
+            while (handled < limit && resumed.isDone() && !stopped.isDone()) {
+                failure = handle(transaction, envelopes.subList(handled, handled + groupSize));
                 if (failure != null) break;
-                handled++;
+                handled += groupSize;
                 if (transaction.isFull() || System.nanoTime() - startNanos > maxStepDuration.toNanos()) break;
             }
             // The transaction also has the reads for a failed envelope.
             boolean divisible = handled > 1 || failure != null;
-            if (handled > 0 && !commit(transaction, envelopes.get(handled - 1), divisible, offsets)) {
+            if (handled > 0 && !commit(transaction, envelopes.subList(0, handled), divisible, offsets)) {
                 return onConflict(handled);
             }
             // The stop may have caused the failure, so the next start gets the envelope again.
             if (failure == null || stopped.isDone()) return new Step(handled, Duration.ZERO);
             transaction.checkReads();
+            var failed = envelopes.subList(handled, handled + groupSize);
             // A failure counts only if the handler has read current values. A commit has checked that already.
-            if (handled == 0
-                    && !transaction.isEmpty()
-                    && !transaction.complete(transaction.build().commit())) {
-                return onConflict(1);
-            }
-            var recovered = recover(envelopes.get(handled), failure, offsets);
+            if (handled == 0 && !hasCurrentReads(transaction, failed, offsets)) return onConflict(groupSize);
+            var recovered = recover(failed, failure, offsets);
             return new Step(handled + recovered.committed, recovered.delay);
         } finally {
             status.onBusy(false);
@@ -171,18 +174,18 @@ final class EnvelopeProcessor<E> {
     }
 
     /** Returns the failure of the handler; null if it has succeeded. */
-    private @Nullable Throwable handle(ProjectionTransaction transaction, E envelope) {
-        status.onEnvelope(projection.source().extractCreationTime(envelope));
-        options.observe(observer -> observer.beforeProcess(id, envelope));
+    private @Nullable Throwable handle(ProjectionTransaction transaction, List<E> group) {
+        status.onEnvelope(projection.source().extractCreationTime(group.get(0)));
+        options.observe(observer -> group.forEach(envelope -> observer.beforeProcess(id, envelope)));
         try {
-            var result = Objects.requireNonNull(handler).process(transaction, envelope);
+            var result = Objects.requireNonNull(handler).process(transaction, group);
             CompletableFuture.anyOf(result.toCompletableFuture(), stopped).join();
         } catch (Throwable e) { // Scala's assert and ??? throw errors
             if (e instanceof Error error && !NonFatal.apply(error)) throw error;
             return unwrap(e);
         }
         transaction.accept();
-        options.observe(observer -> observer.afterProcess(id, envelope));
+        options.observe(observer -> group.forEach(envelope -> observer.afterProcess(id, envelope)));
         return null;
     }
 
@@ -191,44 +194,60 @@ final class EnvelopeProcessor<E> {
         return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
-    private Step recover(E envelope, Throwable failure, OffsetStore offsets) {
+    private Step recover(List<E> group, Throwable failure, OffsetStore offsets) {
         status.onFailure(failure);
-        options.observe(observer -> observer.error(id, envelope, failure, recovery.toPekko()));
+        options.observe(observer -> observer.error(id, group.get(0), failure, recovery.toPekko()));
         failures++;
         if (failures <= recovery.retries()) {
-            LOG.warn("attempt {} has failed for {}: {}", failures, describe(envelope, offsets), failure.toString());
+            LOG.warn("attempt {} has failed for {}: {}", failures, describe(group, offsets), failure.toString());
             return new Step(0, recovery.delay());
         }
         if (!recovery.skips()) {
-            throw new IllegalStateException("failed to process " + describe(envelope, offsets), failure);
+            throw new IllegalStateException("failed to process " + describe(group, offsets), failure);
         }
-        if (!commit(new ProjectionTransaction(store, cache), envelope, false, offsets)) return onConflict(1);
-        LOG.warn("skipped {}", describe(envelope, offsets), failure);
-        status.onSkipped();
-        return new Step(1, Duration.ZERO);
+        if (!commit(new ProjectionTransaction(store, cache), group, false, offsets)) return onConflict(1);
+        LOG.warn("skipped {}", describe(group, offsets), failure);
+        status.onSkipped(group.size());
+        return new Step(group.size(), Duration.ZERO);
     }
 
     /** Returns false if nothing was written, and the envelopes must be handled again. */
-    private boolean commit(ProjectionTransaction transaction, E last, boolean divisible, OffsetStore offsets) {
-        try {
-            if (!transaction.complete(
-                    offsets.commit(transaction.build(), projection.source().extractOffset(last)))) {
-                return false;
-            }
-        } catch (StoreUnavailableException | OutcomeUnknownException e) {
-            throw e; // a smaller transaction would not help
-        } catch (StoreException e) {
-            if (!divisible || transaction.isEmpty()) {
-                throw new IllegalStateException("failed to commit " + describe(last, offsets), e);
-            }
-            return false;
-        }
+    private boolean commit(
+            ProjectionTransaction transaction, List<E> envelopes, boolean divisible, OffsetStore offsets) {
+        var last = envelopes.get(envelopes.size() - 1);
+        Supplier<Result.TxnResult> request =
+                () -> offsets.commit(transaction.build(), projection.source().extractOffset(last));
+        if (!execute(transaction, request, divisible, () -> describe(envelopes, offsets))) return false;
         stepEnvelopes = (int) Math.min(maxStepEnvelopes, 2L * stepEnvelopes);
         conflicts = 0;
         failures = 0;
         status.onRecovered();
         options.observe(observer -> observer.offsetProgress(id, last));
         return true;
+    }
+
+    /** Returns false if the group for which the handler has failed must be handled again. */
+    private boolean hasCurrentReads(ProjectionTransaction transaction, List<E> group, OffsetStore offsets) {
+        return transaction.isEmpty()
+                || execute(transaction, transaction.build()::commit, group.size() > 1, () -> describe(group, offsets));
+    }
+
+    /** Returns false after a conflict, or if the store has rejected a transaction that can be divided. */
+    private static boolean execute(
+            ProjectionTransaction transaction,
+            Supplier<Result.TxnResult> request,
+            boolean divisible,
+            Supplier<String> description) {
+        try {
+            return transaction.complete(request.get());
+        } catch (StoreUnavailableException | OutcomeUnknownException e) {
+            throw e; // a smaller transaction would not help
+        } catch (StoreException e) {
+            if (!divisible || transaction.isEmpty()) {
+                throw new IllegalStateException("failed to commit " + description.get(), e);
+            }
+            return false;
+        }
     }
 
     private Step onConflict(int envelopes) {
@@ -239,8 +258,9 @@ final class EnvelopeProcessor<E> {
         return new Step(0, Duration.ZERO);
     }
 
-    private String describe(E envelope, OffsetStore offsets) {
-        return "the envelope at the offset "
-                + OffsetStore.format(projection.source().extractOffset(envelope)) + " of " + offsets.key();
+    private String describe(List<E> envelopes, OffsetStore offsets) {
+        var last = projection.source().extractOffset(envelopes.get(envelopes.size() - 1));
+        var which = envelopes.size() == 1 ? "the envelope at" : "the " + envelopes.size() + " envelopes up to";
+        return which + " the offset " + OffsetStore.format(last) + " of " + offsets.key();
     }
 }

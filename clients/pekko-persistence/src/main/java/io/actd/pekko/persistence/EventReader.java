@@ -46,6 +46,12 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
      */
     record Page(List<PersistentRepr> events, Range rest, Optional<KeyValue> highest) {}
 
+    /** Reads the highest sequence number; empty if the entity has none. */
+    CompletionStage<Optional<Long>> highest(String id) {
+        return store.get(Op.get(keys.highest(id)))
+                .thenApply(found -> found.first().map(JournalKeys::sequence));
+    }
+
     /** Reads the first events of a range. The page is empty and the last if a condition fails. */
     CompletionStage<Page> page(String id, Range range, Condition... conditions) {
         // A write's key ends in its last sequence number, which may lie beyond the range. Each write has an event.

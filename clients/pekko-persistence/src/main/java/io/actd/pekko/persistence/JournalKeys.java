@@ -74,7 +74,7 @@ record JournalKeys(String prefix) {
      * A range that includes the events of all entities of a type. IDs without a type can be anywhere in the journal.
      */
     Keys entitiesOf(String entityType) {
-        return Keys.prefix(prefix + "journal/" + (entityType.isEmpty() ? "" : entityType + "|"));
+        return Keys.prefix(prefix + "journal/" + SliceFilter.idPrefix(entityType));
     }
 
     /** The persistence ID in a key of {@link #entitiesOf}; empty unless the key is that of an atomic write. */

@@ -1,5 +1,6 @@
 package io.actd.pekko.persistence;
 
+import io.actd.client.Bytes;
 import io.actd.client.Change;
 import io.actd.client.CompactedException;
 import io.actd.client.KeyValue;
@@ -13,12 +14,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.stream.javadsl.Source;
@@ -105,8 +108,8 @@ record KeyFeed(Store store) {
     }
 
     /**
-     * One element: the wanted keys that were last written up to the revision of the first page. Each page is read at
-     * the latest revision, so a compaction cannot fail the scan.
+     * One element: the wanted keys that were last written up to the revision of the first page. Unless the range names
+     * a revision, each page is read at the latest one, so a compaction cannot fail the scan.
      */
     private Source<Result.GetResult, NotUsed> scan(Op.Get range, Predicate<KeyValue> wanted) {
         return Source.lazyCompletionStage(() -> page(range, PAGE_SIZE)
@@ -121,10 +124,40 @@ record KeyFeed(Store store) {
         }
         if (!page.hasMore()) return CompletableFuture.completedStage(new Result.GetResult(found, found.size(), upTo));
         var last = page.keyValues().get(page.keyValues().size() - 1);
-        var rest = Op.get(range.keys().after(last.key()));
+        var rest = Op.get(range.keys().after(last.key())).at(range.revision());
         int maxKeys = Math.min(PAGE_SIZE, 2 * page.keyValues().size());
         return page(range.content() == Op.Content.KEYS ? rest.keysOnly() : rest, maxKeys)
                 .thenCompose(next -> scan(range, next, wanted, upTo, found));
+    }
+
+    /**
+     * The persistence IDs that follow a prefix in its keys, in the order of their bytes. It reads one page at a time,
+     * and no more keys than the limit.
+     *
+     * @param afterId exclusive; it need not exist
+     * @throws IllegalArgumentException if the limit is not positive
+     */
+    Source<String, NotUsed> ids(Bytes prefix, Optional<String> afterId, long limit) {
+        if (limit <= 0) throw new IllegalArgumentException("the limit must be positive, not " + limit);
+        var all = Keys.prefix(prefix);
+        var wanted = afterId.map(id -> all.after(prefix.concat(id))).orElse(all);
+        return Source.unfoldAsync(new Unread(wanted, limit), this::nextKeys)
+                .mapConcat(page -> page)
+                .map(stored -> stored.key().substring(prefix.length()).toString());
+    }
+
+    private record Unread(Keys keys, long limit) {}
+
+    private CompletionStage<Optional<Pair<Unread, List<KeyValue>>>> nextKeys(Unread unread) {
+        if (unread.limit == 0) return CompletableFuture.completedStage(Optional.empty());
+        return page(Op.get(unread.keys).keysOnly(), (int) Math.min(PAGE_SIZE, unread.limit))
+                .thenApply(page -> {
+                    var found = page.keyValues();
+                    if (found.isEmpty()) return Optional.empty();
+                    var rest = unread.keys.after(found.get(found.size() - 1).key());
+                    long limit = page.hasMore() ? unread.limit - found.size() : 0;
+                    return Optional.of(Pair.create(new Unread(rest, limit), found));
+                });
     }
 
     /** Reads the first keys of a range, within the bounds of {@link SizeLimits#readPage}. */

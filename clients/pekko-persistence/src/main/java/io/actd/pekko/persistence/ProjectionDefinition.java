@@ -1,5 +1,6 @@
 package io.actd.pekko.persistence;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -12,17 +13,26 @@ import org.apache.pekko.projection.javadsl.SourceProvider;
  * What the application has specified for one worker of a projection.
  *
  * @param handlers creates a handler at each start and restart
- * @param atLeastOnce whether the handler has effects outside its transaction
  */
 record ProjectionDefinition<E>(
         ProjectionId id,
         SourceProvider<Offset, E> source,
         Supplier<AsyncHandler<E>> handlers,
-        boolean atLeastOnce,
+        Mode mode,
         ProjectionOptions<E> options) {
-    /** The common form of both kinds of handlers. */
+    /** How the envelopes are divided among the calls of the handler and the commits. */
+    enum Mode {
+        /** A call has one envelope, and a commit has as many as fit in its transaction. */
+        EXACTLY_ONCE,
+        /** A call has one envelope, and {@code pekko.projection.at-least-once} limits those of a commit. */
+        AT_LEAST_ONCE,
+        /** A call has a group of envelopes, and a commit follows each call. */
+        GROUPED
+    }
+
+    /** The common form of all kinds of handlers. */
     interface AsyncHandler<E> {
-        CompletionStage<Done> process(ProjectionTransaction transaction, E envelope) throws Exception;
+        CompletionStage<Done> process(ProjectionTransaction transaction, List<E> envelopes) throws Exception;
 
         default CompletionStage<Done> start() {
             return CompletableFuture.completedFuture(Done.getInstance());

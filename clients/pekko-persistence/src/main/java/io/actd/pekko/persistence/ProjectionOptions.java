@@ -1,6 +1,7 @@
 package io.actd.pekko.persistence;
 
 import com.typesafe.config.Config;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.projection.StatusObserver;
 import org.jspecify.annotations.Nullable;
@@ -13,20 +14,23 @@ import org.jspecify.annotations.Nullable;
 public final class ProjectionOptions<E> {
     private final @Nullable RecoveryStrategy recovery;
     private final @Nullable StatusObserver<E> observer;
+    private final @Nullable GroupSettings group;
 
-    private ProjectionOptions(@Nullable RecoveryStrategy recovery, @Nullable StatusObserver<E> observer) {
+    private ProjectionOptions(
+            @Nullable RecoveryStrategy recovery, @Nullable StatusObserver<E> observer, @Nullable GroupSettings group) {
         this.recovery = recovery;
         this.observer = observer;
+        this.group = group;
     }
 
-    /** The strategy of {@code pekko.projection.recovery-strategy}, and no observer. */
+    /** The settings under {@code pekko.projection}, and no observer. */
     public static <E> ProjectionOptions<E> defaults() {
-        return new ProjectionOptions<>(null, null);
+        return new ProjectionOptions<>(null, null, null);
     }
 
     /** Sets what happens if the handler fails. */
     public ProjectionOptions<E> withRecoveryStrategy(RecoveryStrategy strategy) {
-        return new ProjectionOptions<>(strategy, observer);
+        return new ProjectionOptions<>(strategy, observer, group);
     }
 
     /**
@@ -34,7 +38,22 @@ public final class ProjectionOptions<E> {
      * restarts.
      */
     public ProjectionOptions<E> withStatusObserver(StatusObserver<E> statusObserver) {
-        return new ProjectionOptions<>(recovery, statusObserver);
+        return new ProjectionOptions<>(recovery, statusObserver, group);
+    }
+
+    /**
+     * Overrides {@code pekko.projection.grouped}. It has no effect unless the handler takes groups.
+     *
+     * @param afterEnvelopes the maximum size of a group
+     * @param afterDuration how long a smaller group waits at most for further envelopes
+     * @throws IllegalArgumentException if a value is not positive
+     */
+    public ProjectionOptions<E> withGroup(int afterEnvelopes, Duration afterDuration) {
+        return new ProjectionOptions<>(recovery, observer, new GroupSettings(afterEnvelopes, afterDuration));
+    }
+
+    GroupSettings group(Config config) {
+        return group == null ? GroupSettings.of(config) : group;
     }
 
     RecoveryStrategy recovery(Config config) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
 import org.apache.pekko.actor.typed.Behavior;
@@ -25,6 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -159,34 +161,45 @@ final class ProjectionWorker<E> {
                 });
     }
 
-    /** Commits the envelopes after the stored offset. The envelopes that arrive during a commit form the next batch. */
+    /** Commits the envelopes after the stored offset. */
     private Source<Done, ?> commits(Result.GetResult stored, EnvelopeProcessor<E> processor) {
         var source = projection.source();
         var offsets = new OffsetStore(system, keys.offsetPrefix(), worker, SliceRange.of(source), stored);
         status.onDrained();
         status.onRecovered();
-        var lastRevision = new AtomicLong();
         // A failure would discard the waiting envelopes, so it takes effect after they are committed.
         var sourceEnd = new AtomicReference<>(Source.<Done>empty());
         return Source.completionStageSource(source.source(() -> CompletableFuture.completedFuture(offsets.start())))
                 // Unlike filter, mapConcat holds no envelope back that a failure of the source would discard.
                 .mapConcat(
                         envelope -> offsets.isNew(source.extractOffset(envelope)) ? List.<E>of(envelope) : List.<E>of())
-                .map(envelope -> Pair.create(envelope, weight(source.extractOffset(envelope), lastRevision)))
                 .onErrorComplete(failure -> {
                     sourceEnd.set(Source.failed(failure));
                     return true;
                 })
-                .batchWeighted(
+                .via(batches())
+                .mapAsync(1, batch -> processor.process(batch, offsets))
+                .concatLazy(Source.lazySource(sourceEnd::get));
+    }
+
+    /** Unless the handler takes groups, the envelopes that arrive during a commit form the next batch. */
+    private Flow<E, List<E>, NotUsed> batches() {
+        if (projection.mode() == ProjectionDefinition.Mode.GROUPED) {
+            var group = projection.options().group(system.settings().config());
+            return Flow.<E>create().groupedWithin(group.afterEnvelopes(), group.afterDuration());
+        }
+        var lastRevision = new AtomicLong();
+        return Flow.<E>create()
+                .map(envelope ->
+                        Pair.create(envelope, weight(projection.source().extractOffset(envelope), lastRevision)))
+                .<List<E>>batchWeighted(
                         MAX_WAITING_ENVELOPES,
                         Pair::second,
                         first -> new ArrayList<E>(List.of(first.first())),
                         (batch, next) -> {
                             batch.add(next.first());
                             return batch;
-                        })
-                .mapAsync(1, batch -> processor.process(batch, offsets))
-                .concatLazy(Source.lazySource(sourceEnd::get));
+                        });
     }
 
     /** An offset that has no revision, such as a sequence number, counts like a new revision. */

@@ -1,7 +1,9 @@
 package io.actd.pekko.persistence;
 
 import java.time.Instant;
+import java.util.List;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.scaladsl.CurrentEventsByPersistenceIdQuery;
@@ -9,6 +11,7 @@ import org.apache.pekko.persistence.query.scaladsl.CurrentEventsByTagQuery;
 import org.apache.pekko.persistence.query.scaladsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByTagQuery;
+import org.apache.pekko.persistence.query.scaladsl.PagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.PersistenceIdsQuery;
 import org.apache.pekko.persistence.query.typed.scaladsl.CurrentEventsBySliceQuery;
 import org.apache.pekko.persistence.query.typed.scaladsl.EventTimestampQuery;
@@ -26,11 +29,12 @@ import scala.jdk.javaapi.OptionConverters;
 /**
  * {@link ActdReadJournal} for Scala: {@code PersistenceQuery(system).readJournalFor[ScalaReadJournal]("actd.query")}.
  */
-public final class ScalaReadJournal
+public class ScalaReadJournal
         implements PersistenceIdsQuery,
                 EventsByTagQuery,
                 EventsByPersistenceIdQuery,
                 CurrentPersistenceIdsQuery,
+                PagedPersistenceIdsQuery,
                 CurrentEventsByTagQuery,
                 CurrentEventsByPersistenceIdQuery,
                 EventsBySliceQuery,
@@ -49,8 +53,24 @@ public final class ScalaReadJournal
     }
 
     @Override
+    public Source<String, NotUsed> currentPersistenceIds(Option<String> afterId, long limit) {
+        return journal.currentPersistenceIds(OptionConverters.toJava(afterId), limit)
+                .asScala();
+    }
+
+    @Override
     public Source<String, NotUsed> persistenceIds() {
         return journal.persistenceIds().asScala();
+    }
+
+    /**
+     * {@link ActdReadJournal#currentLastSequenceNumberByPersistenceId}. The value is a {@code Long}. To get that type
+     * in Scala, ask for the journal as a {@code CurrentLastSequenceNumberByPersistenceIdQuery}, which requires Pekko
+     * 1.2.
+     */
+    public Future<Option<Object>> currentLastSequenceNumberByPersistenceId(String id) {
+        return FutureConverters.asScala(journal.currentLastSequenceNumberByPersistenceId(id)
+                .thenApply(last -> Option.<Object>apply(last.orElse(null))));
     }
 
     @Override
@@ -93,7 +113,11 @@ public final class ScalaReadJournal
 
     @Override
     public Seq<Range> sliceRanges(int numberOfRanges) {
-        var ranges = journal.sliceRanges(numberOfRanges).stream()
+        return toScala(journal.sliceRanges(numberOfRanges));
+    }
+
+    static Seq<Range> toScala(List<Pair<Integer, Integer>> sliceRanges) {
+        var ranges = sliceRanges.stream()
                 .<Range>map(range -> new Range.Inclusive(range.first(), range.second(), 1))
                 .toList();
         return CollectionConverters.asScala(ranges).toList();

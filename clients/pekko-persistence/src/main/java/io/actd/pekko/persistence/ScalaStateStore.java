@@ -4,17 +4,27 @@ import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.scaladsl.DurableStateStorePagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.DurableStateStoreQuery;
+import org.apache.pekko.persistence.query.typed.scaladsl.DurableStateStoreBySliceQuery;
 import org.apache.pekko.persistence.state.scaladsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.scaladsl.GetObjectResult;
 import org.apache.pekko.stream.scaladsl.Source;
+import scala.Option;
+import scala.collection.immutable.Range;
+import scala.collection.immutable.Seq;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
+import scala.jdk.javaapi.OptionConverters;
 
 /**
  * {@link StateStore} with Pekko's interface for Scala. {@code DurableStateBehavior} uses it also for actors in Java.
  */
-record ScalaStateStore(StateStore store) implements DurableStateUpdateStore<Object>, DurableStateStoreQuery<Object> {
+record ScalaStateStore(StateStore store)
+        implements DurableStateUpdateStore<Object>,
+                DurableStateStoreQuery<Object>,
+                DurableStateStoreBySliceQuery<Object>,
+                DurableStateStorePagedPersistenceIdsQuery<Object> {
     @Override
     public Future<GetObjectResult<Object>> getObject(String id) {
         return FutureConverters.asScala(store.getObject(id).thenApply(found -> found.toScala()));
@@ -44,5 +54,34 @@ record ScalaStateStore(StateStore store) implements DurableStateUpdateStore<Obje
     @Override
     public Source<DurableStateChange<Object>, NotUsed> changes(String tag, Offset offset) {
         return store.changes(tag, offset).asScala();
+    }
+
+    @Override
+    public Source<DurableStateChange<Object>, NotUsed> currentChangesBySlices(
+            String entityType, int minSlice, int maxSlice, Offset offset) {
+        return store.currentChangesBySlices(entityType, minSlice, maxSlice, offset)
+                .asScala();
+    }
+
+    @Override
+    public Source<DurableStateChange<Object>, NotUsed> changesBySlices(
+            String entityType, int minSlice, int maxSlice, Offset offset) {
+        return store.changesBySlices(entityType, minSlice, maxSlice, offset).asScala();
+    }
+
+    @Override
+    public int sliceForPersistenceId(String id) {
+        return store.sliceForPersistenceId(id);
+    }
+
+    @Override
+    public Seq<Range> sliceRanges(int numberOfRanges) {
+        return ScalaReadJournal.toScala(store.sliceRanges(numberOfRanges));
+    }
+
+    @Override
+    public Source<String, NotUsed> currentPersistenceIds(Option<String> afterId, long limit) {
+        return store.currentPersistenceIds(OptionConverters.toJava(afterId), limit)
+                .asScala();
     }
 }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The text form is {@code REVISION:SEQUENCE_NUMBER:PERSISTENCE_ID}, such as {@code 42:7:cart|1}. If an event adapter
  * splits the event, the offset of the part that has two more after it is {@code 42:7-2:cart|1}.
+ *
+ * <p>A change of a durable state has the same kind of offset, with the state's revision as its sequence number.
  */
 public final class SliceOffset extends Offset implements Comparable<SliceOffset> {
     /** It precedes the offsets of all events. */

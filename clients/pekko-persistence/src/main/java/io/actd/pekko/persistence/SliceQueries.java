@@ -60,22 +60,11 @@ record SliceQueries(
     }
 
     private Predicate<KeyValue> wanted(String entityType, int minSlice, int maxSlice, SliceOffset after) {
-        if (minSlice < 0 || minSlice > maxSlice || maxSlice >= persistence.numberOfSlices()) {
-            throw new IllegalArgumentException("expected a range of the slices 0 to "
-                    + (persistence.numberOfSlices() - 1) + ", not " + minSlice + " to " + maxSlice);
-        }
-        after.checkEntityType(entityType);
-        return stored -> {
-            if (stored.modRevision() < after.revision()) return false;
-            var id = keys.idOfWrite(stored.key());
-            if (id.isEmpty()) return false;
-            int slice = persistence.sliceForPersistenceId(id.get());
-            var last = lastOffset(id.get(), stored);
-            return slice >= minSlice
-                    && slice <= maxSlice
-                    && last.isAfter(after)
-                    && last.entityType().equals(entityType);
-        };
+        var filter = new SliceFilter(persistence, entityType, minSlice, maxSlice, after);
+        return stored -> stored.modRevision() >= after.revision()
+                && keys.idOfWrite(stored.key())
+                        .filter(id -> filter.includes(lastOffset(id, stored)))
+                        .isPresent();
     }
 
     private static SliceOffset lastOffset(String id, KeyValue write) {

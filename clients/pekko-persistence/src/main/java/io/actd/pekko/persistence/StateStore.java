@@ -1,25 +1,32 @@
 package io.actd.pekko.persistence;
 
 import io.actd.client.AsyncStore;
+import io.actd.client.Bytes;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.pekko.ActdStore;
 import java.security.SecureRandom;
 import java.util.ConcurrentModificationException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.DeletedDurableState;
 import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.UpdatedDurableState;
+import org.apache.pekko.persistence.query.javadsl.DurableStateStorePagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.DurableStateStoreQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.DurableStateStoreBySliceQuery;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.serialization.Serialization;
@@ -29,9 +36,16 @@ import org.apache.pekko.stream.javadsl.Source;
 /**
  * Durable state. Each id has one key, which only {@link #deleteKeys} deletes, so its version in the store is Pekko's
  * revision of the state. Offsets of changes are revisions of the store. If a state changes several times before a
- * reader gets to it, the reader sees only the newest value.
+ * reader gets to it, the reader may see only the newest value.
+ *
+ * <p>The queries by slices need no index, because the keys of one entity type are adjacent. Their offsets are of the
+ * class {@link SliceOffset}.
  */
-final class StateStore implements DurableStateUpdateStore<Object>, DurableStateStoreQuery<Object> {
+final class StateStore
+        implements DurableStateUpdateStore<Object>,
+                DurableStateStoreQuery<Object>,
+                DurableStateStoreBySliceQuery<Object>,
+                DurableStateStorePagedPersistenceIdsQuery<Object> {
     private static final char SEPARATOR = '\0';
     private static final int PARALLELISM = 8;
     private static final long LATEST_REVISION = 0;
@@ -40,6 +54,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     private final AsyncStore store;
     private final KeyFeed feed;
     private final Serialization serialization;
+    private final Persistence persistence;
     private final String states;
     private final String tags;
     private final long writer = new SecureRandom().nextLong();
@@ -51,6 +66,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         this.store = shared.store().async();
         this.feed = new KeyFeed(shared.store());
         this.serialization = SerializationExtension.get(system);
+        this.persistence = Persistence.get(system);
         this.states = shared.prefix() + "state/";
         this.tags = shared.prefix() + "state-tag/";
     }
@@ -165,18 +181,15 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
                 .filter(state -> state.modRevision() == indexEntry.modRevision())
                 .flatMap(state -> {
                     var payload = Payload.of(state.value());
-                    var offset = new Sequence(state.modRevision());
                     if (!payload.tag().equals(tag)) return Optional.empty();
-                    return Optional.of(
-                            payload.isEmpty()
-                                    ? new DeletedDurableState<>(id, state.version(), offset, payload.time())
-                                    : new UpdatedDurableState<>(
-                                            id,
-                                            state.version(),
-                                            payload.object(serialization),
-                                            offset,
-                                            payload.time()));
+                    return Optional.of(change(id, state.version(), payload, new Sequence(state.modRevision())));
                 }));
+    }
+
+    private DurableStateChange<Object> change(String id, long revision, Payload payload, Offset offset) {
+        return payload.isEmpty()
+                ? new DeletedDurableState<>(id, revision, offset, payload.time())
+                : new UpdatedDurableState<>(id, revision, payload.object(serialization), offset, payload.time());
     }
 
     private Keys tagIndex(String tag) {
@@ -193,5 +206,80 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     @Override
     public Source<DurableStateChange<Object>, NotUsed> changes(String tag, Offset offset) {
         return read(feed.live(tagIndex(tag), KeyFeed.value(offset)), tag, LATEST_REVISION);
+    }
+
+    /** Reads at one revision, because it would otherwise omit a state that changes while the stream runs. */
+    @Override
+    public Source<DurableStateChange<Object>, NotUsed> currentChangesBySlices(
+            String entityType, int minSlice, int maxSlice, Offset offset) {
+        var wanted = inSlices(entityType, minSlice, maxSlice, offset);
+        return Source.single(Op.get(states).countOnly())
+                .mapAsync(1, store::get)
+                .flatMapConcat(now ->
+                        withValues(feed.current(statesOf(entityType).at(now.revision()), wanted), now.revision()));
+    }
+
+    @Override
+    public Source<DurableStateChange<Object>, NotUsed> changesBySlices(
+            String entityType, int minSlice, int maxSlice, Offset offset) {
+        var wanted = inSlices(entityType, minSlice, maxSlice, offset);
+        return withValues(feed.live(statesOf(entityType), wanted), LATEST_REVISION);
+    }
+
+    private Op.Get statesOf(String entityType) {
+        return Op.get(Keys.prefix(states + SliceFilter.idPrefix(entityType))).keysOnly();
+    }
+
+    private Predicate<KeyValue> inSlices(String entityType, int minSlice, int maxSlice, Offset offset) {
+        var filter = new SliceFilter(persistence, entityType, minSlice, maxSlice, SliceOffset.of(offset));
+        return state -> filter.includes(sliceOffset(state));
+    }
+
+    private SliceOffset sliceOffset(KeyValue state) {
+        var id = state.key().toString().substring(states.length());
+        return new SliceOffset(state.modRevision(), id, state.version(), 0);
+    }
+
+    private Source<DurableStateChange<Object>, NotUsed> withValues(Source<KeyValue, NotUsed> keys, long revision) {
+        return keys.mapAsync(PARALLELISM, key -> withValue(key, revision))
+                .mapConcat(found -> found.stream().map(this::sliceChange).toList());
+    }
+
+    /**
+     * Reads the value of a scanned key; a key from the watch already has one. The result is empty if the state has
+     * changed since the scan, because the watch reports that change.
+     */
+    private CompletionStage<Optional<KeyValue>> withValue(KeyValue key, long revision) {
+        if (key.value().length() > 0) return CompletableFuture.completedStage(Optional.of(key));
+        return store.get(Op.get(Keys.key(key.key())).at(revision))
+                .thenApply(found -> found.first().filter(state -> state.modRevision() == key.modRevision()));
+    }
+
+    private DurableStateChange<Object> sliceChange(KeyValue state) {
+        var offset = sliceOffset(state);
+        try {
+            return change(offset.persistenceId(), state.version(), Payload.of(state.value()), offset);
+        } catch (Exception e) { // Scala also throws checked ones
+            throw new IllegalStateException(
+                    "failed to read the state of " + offset.persistenceId() + "; to skip it, continue after the offset "
+                            + offset,
+                    e);
+        }
+    }
+
+    @Override
+    public int sliceForPersistenceId(String id) {
+        return persistence.sliceForPersistenceId(id);
+    }
+
+    @Override
+    public List<Pair<Integer, Integer>> sliceRanges(int numberOfRanges) {
+        return persistence.getSliceRanges(numberOfRanges);
+    }
+
+    /** Includes the IDs of deleted states, which keep their keys. */
+    @Override
+    public Source<String, NotUsed> currentPersistenceIds(Optional<String> afterId, long limit) {
+        return feed.ids(Bytes.of(states), afterId, limit);
     }
 }

@@ -95,8 +95,8 @@ final class StatusReporter implements ProjectionMXBean {
         error = "";
     }
 
-    synchronized void onSkipped() {
-        skipped++;
+    synchronized void onSkipped(int envelopes) {
+        skipped += envelopes;
     }
 
     @Override

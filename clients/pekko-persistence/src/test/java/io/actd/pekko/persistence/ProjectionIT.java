@@ -442,6 +442,71 @@ class ProjectionIT {
         assertEquals(Optional.empty(), offset());
     }
 
+    private static List<String> items(List<EventEnvelope<String>> group) {
+        return group.stream().map(EventEnvelope::event).toList();
+    }
+
+    /** Only the number of envelopes ends a group. */
+    private static ProjectionOptions<EventEnvelope<String>> groupsOf(int envelopes, RecoveryStrategy strategy) {
+        return recovering(strategy).withGroup(envelopes, Duration.ofHours(1));
+    }
+
+    private void startGrouped(Handler<EventEnvelope<String>> each, ProjectionOptions<EventEnvelope<String>> options) {
+        spawn(ActdProjection.groupedWithin(
+                ID, source(), (transaction, group) -> group.forEach(sale -> each.process(transaction, sale)), options));
+    }
+
+    @Test
+    void groupFails_isRetriedAndSkippedAsAWhole() throws Exception {
+        var calls = new CopyOnWriteArrayList<String>();
+        sell("apple", "rotten", "fig", "plum");
+        var options = groupsOf(2, RecoveryStrategy.retryAndSkip(1, Duration.ofMillis(1)));
+        startGrouped(ProjectionIT::countUnlessRotten, options.withStatusObserver(new Observer(calls)));
+        await("the last commit", () -> calls.contains("offset plum"));
+
+        assertEquals(
+                "started, before apple, before rotten, error apple, before apple, before rotten, error apple, "
+                        + "offset rotten, before fig, before plum, after fig, after plum, offset plum",
+                String.join(", ", calls));
+        assertEquals(List.of(0L, 1L, 1L), List.of(sold("apple"), sold("fig"), sold("plum")));
+        assertEquals(
+                store.get("sold/fig").orElseThrow().modRevision(),
+                store.get(OFFSET_KEY).orElseThrow().modRevision());
+        assertEquals(2, metric("SkippedEnvelopes"));
+    }
+
+    @Test
+    void groupExceedsTheLimitsOfATransaction_isDividedAlsoIfItFails() throws Exception {
+        var calls = new CopyOnWriteArrayList<String>();
+        sell("apple", "apple", "apple", "rotten");
+        startGrouped(
+                (transaction, sale) -> {
+                    for (int i = 0; i < 65; i++) transaction.get(sale.sequenceNr() + "/" + i);
+                    countUnlessRotten(transaction, sale);
+                },
+                groupsOf(4, RecoveryStrategy.skip()).withStatusObserver(new Observer(calls)));
+        await("the last commit", () -> calls.contains("offset rotten"));
+
+        assertEquals(List.of(3L, 0L), List.of(sold("apple"), sold("rotten")));
+    }
+
+    @Test
+    void incompleteGroup_isProcessedAfterTheConfiguredDuration() throws Exception {
+        var groups = new CopyOnWriteArrayList<List<String>>();
+        sell("apple");
+        spawn(ActdProjection.groupedWithinAsync(
+                ID,
+                source(),
+                () -> org.apache.pekko.projection.javadsl.Handler.<List<EventEnvelope<String>>>fromFunction(group -> {
+                    groups.add(items(group));
+                    return CompletableFuture.completedFuture(Done.getInstance());
+                })));
+        await("the offset", () -> offset().isPresent());
+
+        assertEquals(List.of(List.of("apple")), groups);
+        assertThrows(IllegalArgumentException.class, () -> groupsOf(0, RecoveryStrategy.fail()));
+    }
+
     @Test
     void pause_outlastsTheWorkerAndShowsAsLag() throws Exception {
         var first = start(ProjectionIT::count);

@@ -39,6 +39,7 @@ import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.query.Sequence;
+import org.apache.pekko.persistence.query.javadsl.CurrentLastSequenceNumberByPersistenceIdQuery;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
@@ -249,6 +250,44 @@ class ReadJournalIT {
         write(Ledger.of(system, "a"), "a");
         assertEquals(Optional.of("a"), next(live));
         assertEquals(List.of("z", "a"), all(queries.currentPersistenceIds()));
+    }
+
+    @Test
+    void pagedPersistenceIds_continueAfterAnyIdAndEndAtTheLimit() {
+        var index = new JournalKeys(ActdStore.get(system).prefix()).idIndex();
+        var ids = IntStream.range(10_000, 11_250).mapToObj(i -> "ä" + i).toList();
+        for (int end = ids.size(); end > 0; end -= 125) {
+            var puts = ids.subList(end - 125, end).stream().map(id -> Op.put(index.concat(id), Bytes.EMPTY));
+            store.when().then(puts.toArray(Op[]::new)).commit();
+        }
+        send(List.of(event("first", 1, "a"))).join();
+
+        assertEquals(List.of("first", ids.get(0)), all(queries.currentPersistenceIds(Optional.empty(), 2)));
+        assertEquals(ids, all(queries.currentPersistenceIds(Optional.of("missing"), END)));
+        assertEquals(ids.subList(1, 1101), all(queries.currentPersistenceIds(Optional.of(ids.get(0)), 1100)));
+        assertEquals(List.of(), all(queries.currentPersistenceIds(Optional.of(ids.getLast()), 1)));
+        assertThrows(IllegalArgumentException.class, () -> queries.currentPersistenceIds(Optional.empty(), 0));
+    }
+
+    @Test
+    void lastSequenceNumber_outlastsTheEventsButNotTheEntity() throws Exception {
+        var query = PersistenceQuery.get(system)
+                .getReadJournalFor(CurrentLastSequenceNumberByPersistenceIdQuery.class, ActdReadJournal.IDENTIFIER);
+        var ledger = Ledger.of(system, "p");
+        write(ledger, "a", "b");
+        Ledger.ask(ledger, new Ledger.Delete(2));
+        assertEquals(
+                Optional.of(2L),
+                query.currentLastSequenceNumberByPersistenceId("p")
+                        .toCompletableFuture()
+                        .join());
+
+        new EventSourcedCleanup(system).deleteAll("p").toCompletableFuture().join();
+        assertEquals(
+                Optional.empty(),
+                query.currentLastSequenceNumberByPersistenceId("p")
+                        .toCompletableFuture()
+                        .join());
     }
 
     @Test

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import io.actd.pekko.ActdStore;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,6 +27,7 @@ import org.apache.pekko.persistence.typed.state.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.state.javadsl.DurableStateBehavior;
 import org.apache.pekko.persistence.typed.state.javadsl.Effect;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -127,12 +130,16 @@ class StateIT {
     @Test
     @Tag("slow")
     void concurrentUpdate_currentChangesStayConsistent() throws Exception {
-        for (int i = 0; i < 50; i++) get(store.upsertObject("many" + i, 1, "old", "many"));
+        for (int i = 0; i < 50; i++) get(store.upsertObject("many|" + i, 1, "old", "many"));
         var changes = store.currentChanges("many", Offset.noOffset()).runWith(Sink.queue(), system);
+        var bySlices =
+                store.currentChangesBySlices("many", 0, 1023, Offset.noOffset()).runWith(Sink.queue(), system);
         get(changes.pull());
-        get(store.upsertObject("many49", 2, "new", "many"));
+        get(bySlices.pull());
+        get(store.upsertObject("many|49", 2, "new", "many"));
         for (int i = 1; i < 50; i++) {
-            assertEquals("many" + i + " 1 old", text(get(changes.pull()).orElseThrow()));
+            assertEquals("many|" + i + " 1 old", text(get(changes.pull()).orElseThrow()));
+            assertEquals("many|" + i + " 1 old", text(get(bySlices.pull()).orElseThrow()));
         }
     }
 
@@ -165,5 +172,51 @@ class StateIT {
         get(store.deleteObject("d", 3));
         assertEquals("d 3 gone", text(get(following.pull()).orElseThrow()));
         following.cancel();
+    }
+
+    private <T> List<T> all(Source<T, ?> source) throws Exception {
+        return get(source.runWith(Sink.seq(), system));
+    }
+
+    private List<String> currentBySlices(String entityType, int minSlice, int maxSlice, Offset offset)
+            throws Exception {
+        return all(store.currentChangesBySlices(entityType, minSlice, maxSlice, offset)
+                .map(StateIT::text));
+    }
+
+    @Test
+    void changesBySlices_startAtOffsetAndFollowUpdates(Store keys) throws Exception {
+        get(store.upsertObject("cart|b", 1, "old", ""));
+        get(store.upsertObject("cart|b", 2, "new", ""));
+        get(store.upsertObject("cart|a", 1, "a", "tagged"));
+        get(store.upsertObject("carts|a", 1, "other type", ""));
+        get(store.upsertObject("cart", 1, "no type", ""));
+        keys.compact(keys.put("other", ""));
+        var now = all(store.currentChangesBySlices("cart", 0, 1023, Offset.noOffset()));
+        assertEquals(
+                List.of("cart|b 2 new", "cart|a 1 a"),
+                now.stream().map(StateIT::text).toList());
+        var after = now.getFirst().offset();
+        assertEquals(List.of("cart|a 1 a"), currentBySlices("cart", 0, 1023, after));
+        int slice = store.sliceForPersistenceId("cart|a");
+        assertEquals(List.of("cart|a 1 a"), currentBySlices("cart", slice, slice, Offset.noOffset()));
+        assertThrows(IllegalArgumentException.class, () -> store.changesBySlices("order", 0, 1023, after));
+        assertThrows(IllegalArgumentException.class, () -> store.changesBySlices("cart", 0, 1024, after));
+
+        var following = store.changesBySlices("cart", slice, slice, after).runWith(Sink.queue(), system);
+        assertEquals("cart|a 1 a", text(get(following.pull()).orElseThrow()));
+        get(store.upsertObject("cart|b", 3, "other slice", ""));
+        get(store.deleteObject("cart|a", 2));
+        assertEquals("cart|a 2 gone", text(get(following.pull()).orElseThrow()));
+        following.cancel();
+    }
+
+    @Test
+    void pagedPersistenceIds_includeDeletedStatesUntilTheirCleanup() throws Exception {
+        for (var id : List.of("page|4", "page|3", "page|2", "page|1")) get(store.upsertObject(id, 1, "x", ""));
+        get(store.deleteObject("page|1", 2));
+        get(new DurableStateCleanup(system).deleteState("page|2"));
+
+        assertEquals(List.of("page|1", "page|3"), all(store.currentPersistenceIds(Optional.of("page|"), 2)));
     }
 }
