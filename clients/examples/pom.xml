@@ -31,6 +31,12 @@
       <artifactId>actd-pekko-embedded</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- The storage engine on other platforms than Linux with glibc on x86-64. -->
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>

@@ -22,6 +22,22 @@
     <dependency>
       <groupId>io.actd</groupId>
       <artifactId>actd-node</artifactId>
+      <!-- ConsumerIT limits the size of what an application gets. A member that needs one of the first two says so at its start. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>rocksdbjni</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-netty-shaded</artifactId>
+        </exclusion>
+        <!-- By default, a member that requires client certificates uses the JDK's TLS anyway. -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.actd</groupId>
@@ -36,6 +52,12 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the tests on other platforms than Linux with glibc on x86-64. -->
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

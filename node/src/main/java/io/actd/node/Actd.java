@@ -65,7 +65,7 @@ public final class Actd implements AutoCloseable {
      *     Port 0 in a client URL picks a free port. Logging flags have no effect
      * @throws IllegalArgumentException if a flag is unknown or its value is invalid
      * @throws StartupException if the member cannot be started, for example because the modules of Pekko have different
-     *     versions; nothing is left running
+     *     versions or the class path has Netty 4.1; nothing is left running
      */
     public static Actd start(Map<String, String> flags) throws StartupException {
         var cause = new AtomicReference<>(new Termination(Termination.Kind.STOPPED, "closed"));

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +37,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConsumerIT {
     private static final List<String> JAVA_PAGES = List.of("README.md", "docs/reference/java-client.md");
     private static final List<String> PEKKO_PAGES = List.of("docs/reference/pekko.md");
+    private static final List<String> EMBEDDING_GUIDE = List.of("docs/how-to/embed-the-store-in-pekko.md");
+
+    /** With the name that macOS has for this architecture, a member uses RocksDB. */
+    private static final String OTHER_PLATFORM =
+            "-Dos.arch=" + System.getProperty("os.arch").replace("amd64", "x86_64");
+
     private static final String MAIN = "/src/main/java/Main.java";
 
     private static MavenProjects projects;
@@ -96,6 +104,8 @@ class ConsumerIT {
                 }
                 """);
 
+        createOwnStores(dir, take(xml, "netty-bom"));
+
         projects.create("client", take(xml, "actd-client"));
         var needsCertificates = "if (false) {" + take(examples, "Tls.trusting") + "}";
         var calls = examples.stream().map(example -> "{" + example + "}\n").collect(Collectors.joining());
@@ -112,16 +122,43 @@ class ConsumerIT {
         projects.write("pekko" + MAIN, template("Pekko", String.join("", blocks(PEKKO_PAGES, "java"))));
         projects.write("pekko/src/main/resources/application.conf", String.join("", blocks(PEKKO_PAGES, "hocon")));
 
-        var guide = List.of("docs/how-to/embed-the-store-in-pekko.md");
-        projects.create("own-store", take(blocks(guide, "xml"), "actd-pekko-embedded"));
-        projects.write("own-store" + MAIN, template("OwnStore", ""));
-        projects.write(
-                "own-store/src/main/resources/application.conf",
-                take(blocks(guide, "hocon"), "initial-members").replaceAll("/etc/shop|/var/lib/shop/actd", "."));
-        projects.write("own-store/peer.secret", UUID.randomUUID().toString());
-        new TestCa(dir.resolve("own-store"), "ca.crt").issue("node", "node", "127.0.0.1");
-
         mavenOutput = projects.build();
+    }
+
+    private static void createOwnStores(Path dir, String nettyBom) throws Exception {
+        var xml = blocks(EMBEDDING_GUIDE, "xml");
+        var embedded = take(xml, "actd-pekko-embedded");
+        var logger = dependency("org.slf4j", "slf4j-simple", "2.0.17");
+        createOwnStore(dir, "own-store", embedded + logger, "");
+
+        var application = dependency("org.apache.pekko", "pekko-cluster-sharding-typed_2.13", "1.7.0")
+                + dependency("org.apache.pekko", "pekko-persistence-typed_2.13", "1.7.0")
+                + dependency("org.apache.pekko", "pekko-serialization-jackson_2.13", "1.7.0");
+        projects.create("without-store", application);
+        projects.create("with-store", application + embedded);
+
+        // Maven takes some modules of Netty from this library, and the others from actd.
+        var besideAws = embedded + logger + dependency("software.amazon.awssdk", "s3", "2.59.7");
+        createOwnStore(dir, "old-netty", besideAws, """
+                try {
+                    io.actd.node.Actd.start(java.util.Map.of());
+                } catch (io.actd.node.server.StartupException e) {
+                    System.out.println("Actd.start: " + e.getMessage());
+                }
+                """);
+        createOwnStore(dir, "remedies", besideAws + take(xml, "rocksdbjni") + take(xml, "grpc-netty-shaded"), "");
+        projects.addToPom("remedies", nettyBom);
+    }
+
+    private static void createOwnStore(Path dir, String name, String dependencies, String prelude) throws Exception {
+        projects.create(name, dependencies);
+        projects.write(name + MAIN, template("OwnStore", prelude));
+        projects.write(
+                name + "/src/main/resources/application.conf",
+                take(blocks(EMBEDDING_GUIDE, "hocon"), "initial-members")
+                        .replaceAll("/etc/shop|/var/lib/shop/actd", "."));
+        projects.write(name + "/peer.secret", UUID.randomUUID().toString());
+        new TestCa(dir.resolve(name), "ca.crt").issue("node", "node", "127.0.0.1");
     }
 
     /** Of two versions at the same depth, Maven takes that of the first dependency. */
@@ -238,14 +275,69 @@ class ConsumerIT {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
     void embeddedStoreOfTheGuide_needsOneDependency() throws Exception {
         var ports = Ports.free(3);
-        var output = projects.runMain(
-                "own-store",
-                "-Dport=" + ports[0],
-                "-Dactd.embedded.client-port-offset=" + (ports[1] - ports[0]),
-                "-Dactd.embedded.peer-port-offset=" + (ports[2] - ports[0]));
+        var output = projects.runMain("own-store", ownStoreOptions(ports));
         assertTrue(output.contains("shop-0 serves [https://127.0.0.1:" + ports[1] + "]"), output);
+    }
+
+    @Test
+    void embeddedStoreDependency_addsAtMost68Megabytes() throws IOException {
+        long bytes = projects.jarBytes("with-store") - projects.jarBytes("without-store");
+        assertTrue(bytes <= 68_000_000, bytes + " bytes in " + projects.jars("with-store"));
+    }
+
+    @Test
+    void embeddedStoreOnAnotherPlatform_failsWithTheRemedyAndExits() throws Exception {
+        var output = projects.runFailingMain("own-store", ownStoreOptions(Ports.free(3), OTHER_PLATFORM));
+        assertHasRemedy(output, EMBEDDING_GUIDE, "rocksdbjni");
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+    void embeddedStoreThatCallsGrpcServers_failsWithTheRemedyAndExits() throws Exception {
+        var standby = "-Dactd.embedded.flags.standby-of=http://127.0.0.1:1";
+        var output = projects.runFailingMain("own-store", ownStoreOptions(Ports.free(3), standby));
+        assertHasRemedy(output, EMBEDDING_GUIDE, "grpc-netty-shaded");
+    }
+
+    @Test
+    void embeddedBesideNetty41_failsWithTheRemedyAndExits() throws Exception {
+        var output = projects.runFailingMain("old-netty", ownStoreOptions(Ports.free(3)));
+        assertTrue(output.contains("Actd.start: the member needs Netty 4.2"), output);
+        assertTrue(output.contains("the member has failed: the member needs Netty 4.2"), output);
+        assertHasRemedy(output, JAVA_PAGES, "netty-bom");
+        var gradle = take(blocks(JAVA_PAGES, "groovy"), "netty-bom").replaceAll("dependencies \\{ | }\\n", "");
+        assertTrue(output.contains(gradle), output);
+        assertTrue(output.contains(take(blocks(JAVA_PAGES, "scala"), "netty-all")), output);
+    }
+
+    @Test
+    void embeddedStoreWithAllRemedies_servesAndItsDataThenNeedsRocksDb(@TempDir Path data) throws Exception {
+        var ports = Ports.free(3);
+        var dataDir = "-Dactd.embedded.data-dir=" + data;
+        var tracing = "-Dactd.embedded.flags.enable-distributed-tracing=true";
+        var output = projects.runMain("remedies", ownStoreOptions(ports, dataDir, tracing, OTHER_PLATFORM));
+        assertTrue(output.contains("shop-0 serves [https://127.0.0.1:" + ports[1] + "]"), output);
+
+        output = projects.runFailingMain("own-store", ownStoreOptions(Ports.free(3), dataDir));
+        assertHasRemedy(output, EMBEDDING_GUIDE, "rocksdbjni");
+    }
+
+    /** @param ports those of Artery, the clients and the peers */
+    private static String[] ownStoreOptions(int[] ports, String... further) {
+        var options = new ArrayList<>(List.of(further));
+        options.add("-Dport=" + ports[0]);
+        options.add("-Dactd.embedded.client-port-offset=" + (ports[1] - ports[0]));
+        options.add("-Dactd.embedded.peer-port-offset=" + (ports[2] - ports[0]));
+        return options.toArray(String[]::new);
+    }
+
+    /** Asserts that the output has the {@code <dependency>} element with which the pages declare an artifact. */
+    private static void assertHasRemedy(String output, List<String> pages, String artifact) throws IOException {
+        var element = take(blocks(pages, "xml"), artifact).replaceAll("\\s|</?dependenc(yManagement|ies)>", "");
+        assertTrue(output.contains(element), output);
     }
 
     /** The contents of the fenced code blocks in that language. */

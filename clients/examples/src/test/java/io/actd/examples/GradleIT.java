@@ -3,6 +3,7 @@ package io.actd.examples;
 import static io.actd.examples.ConsumerIT.blocks;
 import static io.actd.examples.ConsumerIT.take;
 import static io.actd.examples.ConsumerIT.template;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.testkit.Ports;
@@ -30,7 +31,7 @@ class GradleIT {
         var projects = new MavenProjects(dir);
         var examples = blocks(PAGES, "java");
         var documented = "plugins { id('application') }\n" + take(blocks(PAGES, "groovy"), "actd-junit5");
-        projects.write("settings.gradle", "include('junit5', 'embedded')");
+        projects.write("settings.gradle", "include('junit5', 'embedded', 'pekko')");
         projects.write("gradle.properties", "org.gradle.jvmargs=-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
         projects.write("junit5/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
         // x86_64 is the name of this architecture on macOS. With it, the members need a library that actd-junit5 lacks.
@@ -53,12 +54,34 @@ class GradleIT {
                     applicationDefaultJvmArgs = ['-XX:TieredStopAtLevel=1', '-Doptional.features=true', '-Dport=%d']
                 }
                 """.formatted(System.getProperty("actd.version"), Ports.free()));
+        projects.write(
+                "pekko/build.gradle",
+                documented
+                        + take(blocks(PAGES, "groovy"), "netty-bom")
+                        + """
+                dependencies { implementation('io.actd:actd-pekko-embedded:%s') }
+                dependencies { implementation('software.amazon.awssdk:s3:2.59.7') }
+                def resolved = configurations.runtimeClasspath
+                tasks.register('jars') { doLast { resolved.each { println('jar: ' + it.name) } } }
+                """.formatted(System.getProperty("actd.version")));
         try {
             var repository = "-Dmaven.repo.local=" + projects.repository();
             var output = MavenProjects.run(
-                    dir, List.of(gradle.toString(), "--no-daemon", repository, ":junit5:test", ":embedded:run"));
+                    dir,
+                    List.of(
+                            gradle.toString(),
+                            "--no-daemon",
+                            repository,
+                            ":junit5:test",
+                            ":embedded:run",
+                            ":pekko:jars"));
             assertTrue(output.contains(" PASSED"), output);
             assertTrue(output.contains("serving at [https://127.0.0.1:"), output);
+            assertTrue(output.contains("jar: netty-codec-4.2."), output);
+            var unwanted = "jar: (rocksdbjni-|grpc-netty-shaded-|netty-tcnative-|netty-.*-4\\.1\\.).*";
+            assertEquals(
+                    List.of(),
+                    output.lines().filter(line -> line.matches(unwanted)).toList());
         } finally {
             projects.deleteLinks();
         }

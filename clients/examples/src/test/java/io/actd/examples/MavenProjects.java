@@ -207,6 +207,11 @@ final class MavenProjects {
         run(dir.resolve(name), command);
     }
 
+    /** Like {@link #runMain(String, String...)}, for a JVM that must exit with status 1. */
+    String runFailingMain(String name, String... options) throws IOException, InterruptedException {
+        return run(dir.resolve(name), mainCommand(Path.of(JAVA_HOME), name, options), 1);
+    }
+
     List<String> mainCommand(Path jdk, String name, String... options) throws IOException {
         var command = javaCommand(jdk, name, options);
         command.add("Main");
@@ -223,6 +228,11 @@ final class MavenProjects {
     }
 
     static String run(Path directory, List<String> command) throws IOException, InterruptedException {
+        return run(directory, command, 0);
+    }
+
+    private static String run(Path directory, List<String> command, int status)
+            throws IOException, InterruptedException {
         var log = directory.resolve("output");
         var builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -236,7 +246,7 @@ final class MavenProjects {
             boolean exited = process.waitFor(10, TimeUnit.MINUTES);
             var output = Files.readString(log);
             assertTrue(exited, "the JVM does not exit:\n" + output);
-            assertEquals(0, process.exitValue(), output);
+            assertEquals(status, process.exitValue(), output);
             return output;
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);

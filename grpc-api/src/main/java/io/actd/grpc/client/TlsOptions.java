@@ -36,19 +36,33 @@ public record TlsOptions(
     }
 
     /**
+     * Sends the name of the server. Only {@link #wrap} mentions this type, so that the JVM can verify the options
+     * without gRPC's transport. An embedded member that was once a standby has options, but may lack that library.
+     */
+    private static final class ServerNameContext extends DelegatingSslContext {
+        private ServerNameContext(SslContext context) {
+            super(context);
+        }
+
+        static SslContext wrap(SslContext context) {
+            return new ServerNameContext(context);
+        }
+
+        @Override
+        protected void initEngine(SSLEngine engine) {
+            ServerNames.indicate(engine);
+        }
+    }
+
+    /**
      * Reads the files. It uses the JDK's TLS, because BoringSSL supports fewer types of keys.
      *
      * @throws IOException if a file is missing or malformed
      * @throws KeyMismatchException if the key does not belong to the certificate
      */
     public SslContext context() throws IOException {
-        return new DelegatingSslContext(
-                GrpcSslContexts.configure(builder(), SslProvider.JDK).build()) {
-            @Override
-            protected void initEngine(SSLEngine engine) {
-                ServerNames.indicate(engine);
-            }
-        };
+        return ServerNameContext.wrap(
+                GrpcSslContexts.configure(builder(), SslProvider.JDK).build());
     }
 
     /** Like {@link #context}, but leaves the choice of the application protocol to the caller. */

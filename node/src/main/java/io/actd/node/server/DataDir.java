@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -145,11 +146,20 @@ final class DataDir {
      * the first start.
      */
     static void requireNoStore(NodeConfig config) throws StartupException {
-        var snapDir = config.dataDir().resolve("member").resolve("snap");
-        var stores = snapDir.toFile().list((parent, name) -> name.startsWith("db"));
-        if (stores == null || stores.length == 0) return;
+        var stores = stores(config);
+        if (stores.isEmpty()) return;
+        var snapDir = stores.getFirst().getParent();
         throw StartupException.because(
                 new LogRollbackException("there is a store in " + snapDir + ", but no WAL in " + config.walDir()));
+    }
+
+    /** Returns the paths of the stores in the data directory, which need not exist. */
+    static List<Path> stores(NodeConfig config) {
+        var snapDir = config.dataDir().resolve("member").resolve("snap");
+        var names = snapDir.toFile().list((parent, name) -> name.startsWith("db"));
+        return names == null
+                ? List.of()
+                : Stream.of(names).map(snapDir::resolve).toList();
     }
 
     /** Returns the metadata of the WAL if one exists, in which case this is a restart (spec OP-32, OP-37). */

@@ -28,14 +28,15 @@ record StartPlan(NodeConfig config, StartMode mode, Security security) {
     private static final Logger log = LoggerFactory.getLogger(StartPlan.class);
 
     /**
-     * Checks the ports and the files, and claims the data directory. With a discovery service it waits for all members,
-     * or until it is interrupted.
+     * Checks the class path, the ports and the files, and claims the data directory. With a discovery service it waits
+     * for all members, or until it is interrupted.
      *
      * @param wanted if it is a first start and there is a WAL, the member restarts instead
      * @param onClose receives the action that releases the directory, which must also run if this method fails
      */
     static StartPlan of(NodeConfig config, StartMode wanted, Environment environment, Consumer<Runnable> onClose)
             throws StartupException {
+        ClassPath.check(config);
         try {
             var existing = supersededMarker(config).orElse(null);
             if (existing == null) return prepare(config, wanted, environment, onClose);

@@ -48,7 +48,7 @@ public enum StorageEngine {
     abstract DB open(File directory, Options options) throws IOException;
 
     /** Returns the engine for new stores on this platform. */
-    static StorageEngine platformDefault() {
+    public static StorageEngine platformDefault() {
         return Platform.isGlibcOnAmd64() ? LEVELDB : ROCKSDB;
     }
 
