@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.util.List;
 import org.apache.pekko.actor.AbstractExtensionId;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
@@ -26,15 +25,11 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
 
     @Override
     public Extension createExtension(ExtendedActorSystem system) {
-        var version = system.settings().ConfigVersion();
-        if (version.startsWith("1.0.")) {
-            throw new IllegalStateException(
-                    "actd-pekko requires Apache Pekko 1.1 or newer, but the class path has Pekko " + version);
-        }
+        VersionCheck.requireSupported(system);
         var config = system.settings().config();
         for (var path : List.of("pekko.persistence.journal.plugin", "pekko.persistence.snapshot-store.plugin")) {
             if (config.hasPath(path) && config.getString(path).startsWith("actd.")) {
-                requirePekko1(system, config.getString(path));
+                VersionCheck.requirePluginSupported(system, config.getString(path));
             }
         }
         ActdSettings.of(config).checkPlugins(config);
@@ -60,18 +55,5 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
                 "the embedded store needs the dependency actd-pekko-embedded, and this as the first line of"
                         + " application.conf: include required(classpath(\"actd-embedded.conf\")). A plain include is skipped"
                         + " if -Dconfig.file names a file without a directory");
-    }
-
-    /**
-     * Called by the journal and the snapshot store, whose methods have other return types in Pekko 2.
-     *
-     * @throws IllegalStateException unless the version of Pekko is 1.x
-     */
-    public static void requirePekko1(ActorSystem system, String plugin) {
-        var version = system.settings().ConfigVersion();
-        if (!version.startsWith("1.")) {
-            throw new IllegalStateException(
-                    plugin + " requires Apache Pekko 1.x, but the class path has Pekko " + version);
-        }
     }
 }

@@ -8,7 +8,7 @@ import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.pekko.ActdStore;
-import io.actd.pekko.StartupCheck;
+import io.actd.pekko.VersionCheck;
 import io.actd.pekko.persistence.EventReader.Range;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
@@ -47,7 +47,7 @@ public final class ActdJournal extends AsyncWriteJournal {
     /** Called by Pekko. */
     public ActdJournal(Config config, String pluginId) {
         var system = context().system();
-        StartupCheck.requirePekko1(system, "actd.journal");
+        VersionCheck.requirePluginSupported(system, "actd.journal");
         this.shared = ActdStore.forPlugin(system, pluginId, config.atPath(pluginId));
         shared.shutDownOnRestore();
         this.store = shared.store().async();

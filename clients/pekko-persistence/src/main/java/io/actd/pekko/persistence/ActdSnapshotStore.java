@@ -8,7 +8,7 @@ import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.pekko.ActdStore;
-import io.actd.pekko.StartupCheck;
+import io.actd.pekko.VersionCheck;
 import io.actd.pekko.persistence.JournalKeys.Numbered;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +47,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
     /** Called by Pekko. */
     public ActdSnapshotStore(Config config, String pluginId) {
         var system = context().system();
-        StartupCheck.requirePekko1(system, "actd.snapshot");
+        VersionCheck.requirePluginSupported(system, "actd.snapshot");
         var shared = ActdStore.forPlugin(system, pluginId, config.atPath(pluginId));
         shared.shutDownOnRestore();
         this.store = shared.store().async();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,8 +25,11 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.japi.Pair;
+import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -33,6 +37,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.PartialFunction;
 
 /**
  * The actors of one worker of a projection. The parent owns the {@link StatusReporter}. Its child runs the stream from
@@ -173,10 +178,7 @@ final class ProjectionWorker<E> {
                 // Unlike filter, mapConcat holds no envelope back that a failure of the source would discard.
                 .mapConcat(
                         envelope -> offsets.isNew(source.extractOffset(envelope)) ? List.<E>of(envelope) : List.<E>of())
-                .onErrorComplete(failure -> {
-                    sourceEnd.set(Source.failed(failure));
-                    return true;
-                })
+                .recoverWithRetries(1, completeOnFailure(failure -> sourceEnd.set(Source.failed(failure))))
                 .via(batches())
                 .mapAsync(1, batch -> processor.process(batch, offsets))
                 .concatLazy(Source.lazySource(sourceEnd::get));
@@ -209,5 +211,16 @@ final class ProjectionWorker<E> {
         return lastRevision.getAndSet(revision) == revision && revision > 0
                 ? 1
                 : MAX_WAITING_ENVELOPES / MAX_WAITING_REVISIONS;
+    }
+
+    /** Takes the place of the operator {@code onErrorComplete}, which Akka 2.6 lacks. */
+    private static <T> PartialFunction<Throwable, Graph<SourceShape<T>, NotUsed>> completeOnFailure(
+            Consumer<Throwable> listener) {
+        return new PFBuilder<Throwable, Graph<SourceShape<T>, NotUsed>>()
+                .matchAny(failure -> {
+                    listener.accept(failure);
+                    return Source.empty();
+                })
+                .build();
     }
 }
