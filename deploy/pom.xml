@@ -100,6 +100,18 @@
     <!-- The last of the published modules, for which a parallel build must wait. -->
     <dependency>
       <groupId>io.actd</groupId>
+      <artifactId>actd-akka</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.actd</groupId>
       <artifactId>actd-pekko-embedded</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

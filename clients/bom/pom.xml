@@ -45,6 +45,11 @@
         <artifactId>actd-pekko-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
+        <artifactId>actd-akka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
