@@ -82,7 +82,7 @@
       <version>${akka.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The Pekko application of MoveToPekkoIT. -->
+    <!-- The Pekko application of AkkaIT. -->
     <dependency>
       <groupId>io.actd</groupId>
       <artifactId>actd-pekko-persistence</artifactId>
