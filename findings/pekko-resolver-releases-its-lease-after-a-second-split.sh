@@ -3,7 +3,7 @@
 # lease for release-after, so that the other side can not get it. If it still has the lease at the next split, it decides with it,
 # but the time of the release stays that of the first split. The lease can be free a moment after the second decision.
 # Seen with release-after = 20 s: "1 acquisition, released 13 s after the second node was removed". Exit code 1 if that has changed.
-# For users: docs/reference/pekko.md, "Leases". Needs a JDK 17 or newer and Maven.
+# For users: docs/reference/pekko-cluster.md, "Leases". Needs a JDK 17 or newer and Maven.
 set -eu
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT

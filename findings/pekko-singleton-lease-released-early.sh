@@ -3,7 +3,7 @@
 # is released while the singleton is still working, and the singleton stops later.
 # One would expect the lease to be held for as long as the singleton runs, since it is there so that never two run.
 # Seen: "lease released, then singleton stopped". Exit code 1 if that has changed.
-# For users: docs/reference/pekko.md, "Leases". Needs a JDK 21 or newer and Maven.
+# For users: docs/reference/pekko-cluster.md, "Leases". Needs a JDK 21 or newer and Maven.
 set -eu
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT

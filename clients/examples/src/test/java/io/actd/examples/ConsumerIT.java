@@ -35,8 +35,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ActdTest
 @Tag("slow")
 class ConsumerIT {
+    /** The code blocks of these pages are concatenated in this order. */
+    static final List<String> PEKKO_PAGES = List.of(
+            "docs/reference/pekko.md",
+            "docs/reference/pekko-cluster.md",
+            "docs/reference/pekko-persistence.md",
+            "docs/reference/pekko-queries.md",
+            "docs/reference/pekko-projections.md",
+            "docs/reference/pekko-known-issues.md");
+
     private static final List<String> JAVA_PAGES = List.of("README.md", "docs/reference/java-client.md");
-    private static final List<String> PEKKO_PAGES = List.of("docs/reference/pekko.md");
     private static final List<String> EMBEDDING_GUIDE = List.of("docs/how-to/embed-the-store-in-pekko.md");
 
     /** With the name that macOS has for this architecture, a member uses RocksDB. */

@@ -1,5 +1,6 @@
 package io.actd.examples;
 
+import static io.actd.examples.ConsumerIT.PEKKO_PAGES;
 import static io.actd.examples.ConsumerIT.blocks;
 import static io.actd.examples.ConsumerIT.dependency;
 import static io.actd.examples.ConsumerIT.take;
@@ -35,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SupportedVersionsIT {
     private static final List<String> JAVA_TUTORIAL = List.of("docs/tutorials/java.md");
     private static final List<String> PEKKO_TUTORIAL = List.of("docs/tutorials/pekko.md");
-    private static final List<String> PEKKO_REFERENCE = List.of("docs/reference/pekko.md");
     private static final String MAIN = "/src/main/java/Main.java";
 
     private static Path jdk;
@@ -101,7 +101,7 @@ class SupportedVersionsIT {
                 "scala",
                 dependency("org.scala-lang", "scala-compiler", "2.13.18")
                         + pekko("persistence-typed_2.13", "1.7.0")
-                        + String.join("", blocks(PEKKO_REFERENCE, "xml")));
+                        + String.join("", blocks(PEKKO_PAGES, "xml")));
     }
 
     private static void createTutorials() throws IOException {
@@ -165,7 +165,7 @@ class SupportedVersionsIT {
 
     @Test
     void scalaProgram_runsQueriesAndProjections(ActdCluster cluster) throws Exception {
-        var example = take(blocks(PEKKO_REFERENCE, "scala"), "ActdProjection");
+        var example = take(blocks(PEKKO_PAGES, "scala"), "ActdProjection");
         projects.compileScala(jdk, "scala", template("Scala", example));
         var output = projects.runMain(jdk, "scala", "-Dendpoints=" + cluster.endpoints());
 
