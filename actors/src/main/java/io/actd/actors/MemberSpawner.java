@@ -40,7 +40,6 @@ import io.actd.actors.watch.WatchSettings;
 import io.actd.actors.watch.WatchSource;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.Environment;
-import io.actd.protocol.Feature;
 import io.actd.raft.RaftConfig;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.cluster.ConfChanges;
@@ -333,7 +332,6 @@ final class MemberSpawner {
                         + memory.of(LogMemory.UNFLUSHED).limitBytes()
                         + proposals,
                 change -> ConfChanges.removedMember(change.bytes()),
-                () -> facade.state().members().allows(Feature.FOLLOWER_COMMIT),
                 CommandPayload::changesOnlyData);
     }
 }

@@ -71,8 +71,7 @@ final class PeerMessageRouter implements PeerListener {
             case PROPOSALS_REJECTED ->
                 to.raftNode().tell(new RaftNode.ProposalsRejected(in.getTerm(), in.getProposalsRejected()));
             case SNAPSHOT_ACK -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(peer, in.getSnapshotAck()));
-            case LEADER_REQUEST, LEADER_RESPONSE, LEADER_BATCH ->
-                to.requests().forwarder().tell(new LeaderForwarder.FromPeer(peer, in));
+            case LEADER_BATCH -> to.requests().forwarder().tell(new LeaderForwarder.FromPeer(peer, in));
             case HASH_REQUEST ->
                 to.corruptionChecker().tell(new CorruptionChecker.Requested(peer, in.getHashRequest()));
             case HASH_MISMATCH -> to.corruptionChecker().tell(new CorruptionChecker.Outvoted());

@@ -14,15 +14,16 @@ public enum Feature {
     /** What etcd has too, which every member supports. */
     ETCD(0, ""),
     /**
-     * Everything that actd 0.4.0 adds to etcd. Entries carry times, the minimum TTL and the learner limit, a lease
-     * records its grant, and an added member is bound to its first disk. Earlier entries, including those of a WAL that
-     * etcd wrote, are applied as etcd does. This build refuses a store with one of the levels 1 to 12, which no
-     * supported release has. The text {@code 0.2.0} is part of the stored cluster version, so it must not change.
+     * The first set of additions to etcd. Entries carry times, the minimum TTL and the learner limit, a lease records
+     * its grant, and an added member is bound to its first disk. Earlier entries, including those of a WAL that etcd
+     * wrote, are applied as etcd does. This build refuses a store with one of the levels 1 to 12, which no supported
+     * release has. The text {@code 0.2.0} is part of the stored cluster version, so it must not change.
      */
     EXTENSIONS(13, "0.2.0"),
 
     /**
-     * Followers commit the entries that the leader has announced, so it need not send them the commit index (ADR 27).
+     * Followers commit the entries that the leader has announced (ADR 27). Every supported release has this, so nothing
+     * asks for it.
      */
     FOLLOWER_COMMIT(14, "0.5.0"),
 

@@ -18,8 +18,8 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     /** The release of actd. */
     public static final String ACTD = "0.5.0";
 
-    /** The oldest release of actd whose data this build reads. */
-    public static final String OLDEST_ACTD = "0.4.0";
+    /** The oldest release of actd that can be upgraded to this build. */
+    public static final String OLDEST_ACTD = "0.5.0";
 
     /** The cluster version until the versions of all members are known (spec MT-17). */
     public static final ServerVersion LOWEST = new ServerVersion(3, 0);
@@ -63,7 +63,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
         return level >= feature.level();
     }
 
-    /** Returns whether only builds before {@link #OLDEST_ACTD} have this version. */
+    /** Returns whether no store or log of {@link #OLDEST_ACTD} or later can have this version. */
     public boolean isObsolete() {
         return level > 0 && !has(Feature.EXTENSIONS);
     }

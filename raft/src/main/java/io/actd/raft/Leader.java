@@ -179,7 +179,7 @@ final class Leader extends Role {
             state.commitTo(index);
         }
         long announcedBefore = announced.highest();
-        if (state.config().followersCommit().getAsBoolean()) announced.advance(uncommittedBytes);
+        announced.advance(uncommittedBytes);
         if (state.publishableCommitIndex() > broadcastCommitIndex || announced.highest() > announcedBefore) {
             broadcastCommitIndex = state.publishableCommitIndex();
             replication.sendNotices();

@@ -1,6 +1,5 @@
 package io.actd.raft;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -19,8 +18,6 @@ import java.util.function.ToLongFunction;
  * @param maxLogBytes limit on entry bytes in memory. Above it a leader accepts no proposals and a follower no entries:
  *     entries must stay in the log until they are durable in the store, which may be slow
  * @param removedMember returns the id of the member that a conf change removes from the group, 0 if none
- * @param followersCommit returns whether all members support the announced index, and so a read index that is not
- *     committed yet (ADR 27)
  * @param mayAnnounce returns whether a follower may commit a normal entry with this payload before the leader does
  */
 public record RaftConfig(
@@ -34,7 +31,6 @@ public record RaftConfig(
         long maxUncommittedBytes,
         long maxLogBytes,
         ToLongFunction<Payload> removedMember,
-        BooleanSupplier followersCommit,
         Predicate<Payload> mayAnnounce) {
     public RaftConfig {
         if (self == 0) throw new IllegalArgumentException("member id must not be 0");

@@ -81,7 +81,6 @@ final class RaftConfigBuilder {
                 maxUncommittedBytes,
                 maxLogBytes,
                 removedMember,
-                /* followersCommit= */ () -> true,
                 /* mayAnnounce= */ payload ->
                         !Arrays.equals(payload.bytes(), UNANNOUNCED.getBytes(StandardCharsets.UTF_8)));
     }

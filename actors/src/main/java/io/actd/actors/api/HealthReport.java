@@ -14,12 +14,8 @@ public record HealthReport(Health measured, Set<Problem> problems) {
     public static final HealthReport NONE =
             new HealthReport(Health.newBuilder().setStarting(true).build(), Set.of());
 
-    /** Decodes an announcement. A peer of release 0.4.0 does not name its problem, so the worst is assumed. */
+    /** Decodes an announcement. */
     public static HealthReport decode(Health health) {
-        if (!health.hasProblems()) {
-            var measured = health.toBuilder().setAppliedIndex(health.getCommitIndex());
-            return new HealthReport(measured.build(), health.getUnfit() ? Set.of(Problem.CORRUPT) : Set.of());
-        }
         var problems = EnumSet.allOf(Problem.class);
         problems.removeIf(problem -> (health.getProblems() & problem.bit) == 0);
         if (problems.size() < Integer.bitCount(health.getProblems())) problems.add(Problem.UNKNOWN);
@@ -29,7 +25,7 @@ public record HealthReport(Health measured, Set<Problem> problems) {
     /** Returns the announcement. */
     public Health.Builder encode() {
         int bits = problems.stream().mapToInt(problem -> problem.bit).sum();
-        return measured.toBuilder().setProblems(bits).setUnfit(isUnfit());
+        return measured.toBuilder().setProblems(bits);
     }
 
     /** Returns whether the member should not lead. */

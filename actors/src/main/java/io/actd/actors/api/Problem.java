@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What can be wrong with a member, the most severe first (ADR 26). */
 public enum Problem {
-    /** Only a snapshot can make the store usable. Peers of release 0.4.0 recognize this text. */
+    /** Only a snapshot can make the store usable. */
     CORRUPT(0, "its store is corrupt", EtcdError.STORE_CORRUPT),
     AWAITS_REPAIR(1, "its next entry needs a corrupt record", EtcdError.STORE_CORRUPT),
     /** The key index was freed for that of a snapshot. */

@@ -87,9 +87,7 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
         }
     }
 
-    /**
-     * A peer has sent requests or responses. They come in a batch, except that release 0.4.0 sends a single one alone.
-     */
+    /** A peer has sent a batch of requests and responses. */
     public record FromPeer(long peer, Envelope envelope) implements Command {}
 
     /** The leader has changed, or there is none. */
@@ -218,8 +216,6 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
     private void onPeerMessage(long peer, Envelope in) {
         for (var request : in.getLeaderBatch().getRequestsList()) onPeerRequest(peer, request);
         for (var response : in.getLeaderBatch().getResponsesList()) onPeerResponse(peer, response);
-        if (in.hasLeaderRequest()) onPeerRequest(peer, in.getLeaderRequest());
-        if (in.hasLeaderResponse()) onPeerResponse(peer, in.getLeaderResponse());
     }
 
     // ---- local requests

@@ -202,7 +202,7 @@ public final class MessageCodec {
                         m.getData(),
                         m.getTotalBytes());
             }
-            case PROBE, BODY_NOT_SET -> throw new IllegalArgumentException("unknown message type");
+            case BODY_NOT_SET -> throw new IllegalArgumentException("unknown message type");
             default -> new PeerMessage.Protobuf(from, to, in);
         };
     }

@@ -290,8 +290,7 @@ public final class SnapshotReceiver extends AbstractTimerBehavior<SnapshotReceiv
                 .setTransferId(chunk.transferId())
                 .setNextSeq(nextSeq)
                 .setComplete(finished)
-                .setError(failure)
-                .setAcceptsCheckpoint(true);
+                .setError(failure);
         var kept = current != null && current.contains(chunk) ? current.restorer.resumeAfter() : null;
         if (kept != null) ack.setResumeAfter(ByteString.copyFrom(kept));
         var envelope = Envelope.newBuilder().setSnapshotAck(ack);

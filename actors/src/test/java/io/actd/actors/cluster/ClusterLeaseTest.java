@@ -17,7 +17,6 @@ import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.peer.PeerProto;
-import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.statemachine.lease.LeaseTable.LeaseInfo;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,23 +118,6 @@ class ClusterLeaseTest {
                 follower.api().forward(LeaseTimeToLiveRequest.newBuilder().setID(8), outcome -> {});
             }
             assertEquals(600, follower.keepAlive(7).getTTL());
-        }
-    }
-
-    @Test
-    void requestAndResponseArriveWithoutABatch_areHandled() {
-        try (var cluster = TestCluster.withPausedClock(dir)) {
-            var follower = cluster.follower();
-            ok(follower.grant(7, 60));
-            cluster.network.replace(message -> {
-                var batch = batchOf(message);
-                var single = Envelope.newBuilder();
-                if (batch.getRequestsCount() > 0) single.setLeaderRequest(batch.getRequests(0));
-                else if (batch.getResponsesCount() > 0) single.setLeaderResponse(batch.getResponses(0));
-                else return message;
-                return new PeerMessage.Protobuf(message.from(), message.to(), single);
-            });
-            assertEquals(60, follower.keepAlive(7).getTTL());
         }
     }
 

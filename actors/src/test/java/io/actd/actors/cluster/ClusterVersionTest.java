@@ -69,29 +69,6 @@ class ClusterVersionTest {
         }
     }
 
-    /** Release 0.4.0 waits without a timeout for a read index that the next leader's log does not reach (ADR 27). */
-    @Test
-    void memberWithoutFollowerCommit_leaderAnnouncesNothingUntilItIsUpgraded() {
-        var now = ServerVersion.CURRENT.toString();
-        try (var cluster = TestCluster.ofVersions(
-                dir, now, ServerVersion.of(Feature.EXTENSIONS).toString(), now)) {
-            cluster.all().forEach(TestMember::start);
-            cluster.awaitAll(
-                    "ready", m -> m.isReady() && m.api().state().members().allows(Feature.EXTENSIONS));
-            ok(cluster.leader().put("k", "mixed"));
-            assertEquals(0, cluster.leader().api().status().announcedIndex());
-
-            cluster.member(2).stop();
-            cluster.startAs(2, now);
-            cluster.awaitAll(
-                    "upgraded", m -> m.isReady() && m.api().state().members().allows(Feature.FOLLOWER_COMMIT));
-            ok(cluster.leader().put("k", "upgraded"));
-            cluster.awaitAll(
-                    "announced",
-                    m -> !m.api().status().isLeader() || m.api().status().announcedIndex() > 0);
-        }
-    }
-
     @Test
     void memberNeverSeen_keepsLowestVersionUntilItStarts() {
         try (var cluster = TestCluster.ofVersions(dir, "3.6.0", "3.6.0", "3.6.0")) {

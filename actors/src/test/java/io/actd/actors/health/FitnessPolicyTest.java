@@ -182,8 +182,6 @@ class FitnessPolicyTest {
                     Set.of(problem),
                     HealthReport.decode(report(problem.name()).encode().build()).problems());
         }
-        assertFalse(
-                HealthReport.decode(Health.newBuilder().setUnfit(true).build()).serves(), "a peer of release 0.4.0");
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.MemberStatus;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** What is left of a cluster without a quorum, as one member sees it. */
@@ -34,16 +33,10 @@ public record Survivors(ClusterStatusResponse status) {
     Optional<MemberStatus> mostApplied() {
         return status.getMembersList().stream()
                 .filter(each -> each.getAppliedIndex() > 0)
-                .filter(each -> !isCorrupt(each))
+                .filter(each -> !each.getCorrupt())
                 .min(Comparator.comparingLong((MemberStatus each) -> -each.getAppliedIndex())
                         .thenComparing(each -> each.getMember().getIsLearner())
                         .thenComparing(Survivors::name));
-    }
-
-    /** Returns whether the member's store is damaged. Release 0.4.0 says so only in the text of its problem. */
-    private static boolean isCorrupt(MemberStatus status) {
-        return status.getCorrupt()
-                || status.getProblem().toLowerCase(Locale.ROOT).contains("corrupt");
     }
 
     static String name(MemberStatus status) {

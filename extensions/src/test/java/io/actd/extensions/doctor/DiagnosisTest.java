@@ -121,9 +121,6 @@ class DiagnosisTest {
 
         status.getMembersBuilder(3).setCorrupt(true);
         assertTrue(findings(true).toString().contains("start m1 once with --force-new-cluster"));
-
-        status.getMembersBuilder(3).clearCorrupt().setProblem("its store is corrupt"); // as release 0.4.0 reports it
-        assertTrue(findings(true).toString().contains("start m1 once with --force-new-cluster"));
     }
 
     @Test

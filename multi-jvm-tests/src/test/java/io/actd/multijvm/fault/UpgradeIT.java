@@ -1,8 +1,5 @@
 package io.actd.multijvm.fault;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.ClusterMember;
@@ -10,10 +7,7 @@ import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.protocol.EtcdError;
-import io.actd.protocol.extension.ExtensionGrpc;
-import io.actd.protocol.extension.StandbyChangeRequest;
-import io.grpc.StatusRuntimeException;
+import io.actd.protocol.ServerVersion;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +42,6 @@ class UpgradeIT {
         load.awaitWrites(WRITES);
 
         cluster.moveLeader(first);
-        assertEquals(EtcdError.NOT_CAPABLE.text(), errorOfNewMethod(first));
         load.awaitWrites(WRITES);
         switchBuild(ServerUnderTest.ACTD, second, load);
         third.loseDisk();
@@ -61,22 +54,10 @@ class UpgradeIT {
         load.awaitWrites(WRITES);
 
         switchBuild(ServerUnderTest.ACTD, second, load);
-        Await.until("the new method is served", () -> errorOfNewMethod(first).equals(EtcdError.NOT_A_STANDBY.text()));
+        Await.until(
+                "the cluster version rises", () -> cluster.members().stream().anyMatch(UpgradeIT::hasRaisedVersion));
+        load.awaitWrites(WRITES);
         load.awaitExtensionsUsed();
-    }
-
-    /** Calls a method that needs a feature which the previous release lacks. */
-    private static String errorOfNewMethod(ClusterMember member) {
-        try (var client = member.connect()) {
-            var failure = assertThrows(
-                    StatusRuntimeException.class,
-                    () -> Await.retry(
-                            "a response",
-                            () -> client.call(
-                                    ExtensionGrpc.getStandbyChangeMethod(),
-                                    StandbyChangeRequest.getDefaultInstance())));
-            return failure.getStatus().getDescription();
-        }
     }
 
     @Test
@@ -101,6 +82,13 @@ class UpgradeIT {
         member.restartAs(build);
         Await.pollSlowly(member + " passes /readyz", () -> Optional.of(member).filter(ScrapedMetrics::isReady));
         load.awaitWrites(WRITES);
+    }
+
+    private static boolean hasRaisedVersion(ClusterMember member) {
+        return member.log()
+                .find(line ->
+                        line.contains("updated cluster version") && line.contains(ServerVersion.CURRENT.toString()))
+                .isPresent();
     }
 
     private static void awaitSnapshot(ClusterMember member) {

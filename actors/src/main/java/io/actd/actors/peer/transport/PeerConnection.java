@@ -116,7 +116,6 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (!frame.isReadable()) return;
         try {
             var envelope = MessageCodec.parse(frame.nioBuffer());
-            if (envelope.hasProbe()) return;
             var message = MessageCodec.decode(
                     envelope, remote.getMemberId(), peers.self().memberId());
             peers.metrics().received(remote.getMemberId(), frame.readableBytes());

@@ -32,7 +32,7 @@ class MessageCodecTest {
 
     @Test
     void messageOfEveryType_survivesTheWire() throws Exception {
-        var types = EnumSet.of(Envelope.BodyCase.BODY_NOT_SET, Envelope.BodyCase.PROBE); // these are never sent
+        var types = EnumSet.of(Envelope.BodyCase.BODY_NOT_SET); // it is never sent
         var channel = new EmbeddedChannel(new FrameDecoder());
         for (var message : SampleMessages.all().toList()) {
             channel.writeInbound(Unpooled.wrappedBuffer(frame(MessageCodec.encode(message))));

@@ -64,8 +64,6 @@ final class SampleMessages {
         return Stream.of(
                         "term: 7 proposals_rejected { request_ids: 5 }",
                         "snapshot_ack { transfer_id: 55 next_seq: 4 }",
-                        "leader_request { id: 8 lease_keep_alive { ID: 5 } }",
-                        "leader_response { id: 8 response: 'a' }",
                         "leader_batch { requests { id: 8 move_leader {} } responses { id: 9 error: 1 } }",
                         "alive { version: '3.6.0' }",
                         "leaving {}",

@@ -263,7 +263,7 @@ final class SplitBackendTest {
         }
     }
 
-    /** Repeats the check with which 0.4.0 and 0.5.0 open a store. */
+    /** Repeats the check with which 0.5.0 opens a store. */
     private boolean isRefusedByOlderReleases() {
         try (var main = LevelDbBackend.open(directory, Clock.system(), environment.disk(), Optional.of(engine));
                 var records = main.scan(Bucket.KEY, FIRST, new byte[] {(byte) 0xff})) {

@@ -131,6 +131,6 @@ class BackupFuzzTest extends FuzzTarget {
     @ValueSource(bytes = {1, 3})
     void recordOfAnUnsupportedRelease_isRejected(byte type) {
         var failure = assertThrows(IOException.class, () -> ChangeRecord.parse(type, new byte[0]));
-        assertEquals("the backup is older than actd 0.4.0, and is not supported", failure.getMessage());
+        assertEquals("the backup is older than actd 0.5.0, and is not supported", failure.getMessage());
     }
 }

@@ -33,7 +33,6 @@ class PeerFrameFuzzTest extends FuzzTarget {
         var seeds = new ArrayList<byte[]>();
         for (byte body = 0; body < Envelope.BodyCase.values().length - 1; body++) {
             var envelope = ((Envelope) MessageGenerator.generate(Envelope.getDefaultInstance(), body)).toBuilder();
-            if (envelope.hasProbe()) continue; // it is ignored before it is decoded
             if (envelope.hasAlive()) envelope.getAliveBuilder().setVersion(ServerVersion.CURRENT.toString());
             if (envelope.hasInstallSnapshot()) {
                 envelope.getInstallSnapshotBuilder().setLearners(0, 1);
