@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.actd</groupId>
   <artifactId>actd-parent</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>actd</name>
   <description>An etcd v3-compatible, strongly consistent key-value store built from Apache Pekko actors</description>

@@ -16,7 +16,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     public static final String ETCD = "3.7.5";
 
     /** The release of actd. */
-    public static final String ACTD = "0.5.0";
+    public static final String ACTD = "0.6.0";
 
     /** The oldest release of actd that can be upgraded to this build. */
     public static final String OLDEST_ACTD = "0.5.0";
