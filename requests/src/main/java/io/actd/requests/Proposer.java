@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import com.google.protobuf.Message;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.maintenance.NoSpaceAlarm;
 import io.actd.actors.member.MemberApi;
@@ -36,8 +37,8 @@ import java.util.function.Supplier;
 final class Proposer {
     private static final int AUTH_ATTEMPTS = 10;
 
-    /** The exempt grants, and the exempt puts, of all members may each exceed the heap for the state by this part. */
-    private static final int EXEMPT_DIVISOR = 8;
+    /** The exempt commands of all members may add one part in this many of the heap for the state. */
+    private static final int EXEMPT_DIVISOR = 4;
 
     private final MemberApi member;
     private final RequestLimits limits;
@@ -141,6 +142,9 @@ final class Proposer {
         private final InternalRaftRequest entry;
         private Cost cost = Cost.LOOKUP;
 
+        /** What the exemption was charged for the command. */
+        private long exemptBytes;
+
         /** The time that the applier spent on the command, even if it rejected it; -1 until then. */
         private long applyNanos = -1;
 
@@ -164,9 +168,7 @@ final class Proposer {
                     && member.state().members().allows(Feature.EXTENSIONS)) {
                 built.setClientHash(call.client().toString().hashCode());
             }
-            if (call.policy().blockedBy() == Operation.BlockedBy.ANY_ALARM
-                    && exemption.covers(built)
-                    && member.state().members().allows(Feature.NOSPACE_EXEMPTION)) {
+            if (exemption.covers(built) && member.state().members().allows(Feature.NOSPACE_EXEMPTION)) {
                 built.setNospaceExempt(true); // also without an alarm, because one may precede it in the log
             }
             member.state().proposals().prepare(built, asSent, call.requestId());
@@ -222,11 +224,22 @@ final class Proposer {
                 exemption.reset();
                 return false;
             }
+            long bytes = cost.spaceBytes() + cost.heapBytes();
             long totalBytes = member.memory().of(Budget.STATE).limitBytes() / EXEMPT_DIVISOR;
-            boolean charged = exemption.tryCharge(
-                    entry, cost, totalBytes / member.state().members().all().size());
-            if (charged) cost = Cost.LOOKUP;
-            return charged;
+            int members = member.state().members().all().size();
+            if (!exemption.tryCharge(entry, bytes, totalBytes / members)) return false;
+            exemptBytes = bytes;
+            cost = Cost.LOOKUP;
+            return true;
+        }
+
+        /**
+         * Completes the call. A client that waits for a lock repeats its attempt, so that must not use up the
+         * exemption.
+         */
+        private void succeed(Message response) {
+            if (exemptBytes > 0 && NoSpaceExemption.hasPutNothing(response)) exemption.refund(entry, exemptBytes);
+            steps.complete(call.body(response));
         }
 
         private boolean isBlocked() {
@@ -299,13 +312,14 @@ final class Proposer {
         public void complete(Outcome outcome) {
             leaveLog();
             switch (outcome) {
-                case Outcome.Success(var message) -> steps.complete(call.body(message));
+                case Outcome.Success(var message) -> succeed(message);
                 case Outcome.Failure(var error, var detail) -> {
                     if (error == EtcdError.AUTH_OLD_REVISION
                             && attempt < AUTH_ATTEMPTS
                             && !entry.getHeader().getUsername().isEmpty()) {
                         retry();
                     } else {
+                        if (exemptBytes > 0 && applyNanos >= 0) exemption.refund(entry, exemptBytes);
                         steps.completeExceptionally(new RequestException(error, detail));
                     }
                 }
@@ -347,7 +361,7 @@ final class Proposer {
             leaveLog();
             var cached = deferred.readIfCached();
             if (cached != null && !ReplyMemory.isNeeded(call, cached.getSerializedSize())) {
-                return () -> steps.complete(call.body(cached));
+                return () -> succeed(cached);
             }
             var work = Work.of(deferred);
             var memory = new ReplyMemory(call);

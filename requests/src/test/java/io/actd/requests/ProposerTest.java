@@ -99,7 +99,7 @@ class ProposerTest extends ProcessorFixture {
 
     @Test
     void fullStore_acceptsExemptPutsAndGrantsUpToTheirLimits() {
-        exemptPrefixes = List.of("lock/", "loan/");
+        exemptPrefixes = List.of("lock/", "", "loan/");
         start(config -> config.quotaBytes(LARGE_BYTES));
         assertFails(EtcdError.NO_SPACE, send(put("k")));
 
@@ -111,14 +111,36 @@ class ProposerTest extends ProcessorFixture {
         assertKeptOutOfTheLog(
                 EtcdError.NO_SPACE, TxnRequest.newBuilder().addSuccess(exempt).addSuccess(nested));
 
-        // Each limit is an eighth of STATE_BYTES.
+        // Each limit is a twelfth of STATE_BYTES.
         var grant = LeaseGrantRequest.newBuilder().setTTL(60);
         call(grant);
         await("the limit of grants", () -> awaitResult(send(grant).handle((granted, failure) -> failure != null)));
         assertKeptOutOfTheLog(EtcdError.NO_SPACE, grant);
-        call(put("lock/a", STATE_BYTES / 10));
-        assertKeptOutOfTheLog(EtcdError.NO_SPACE, put("lock/a", STATE_BYTES / 10));
+        for (var key : List.of("lock/a", "loan/a")) {
+            call(put(key, STATE_BYTES / 20));
+            assertKeptOutOfTheLog(EtcdError.NO_SPACE, put(key, STATE_BYTES / 20));
+        }
         assertTrue(hasAlarm());
+    }
+
+    @Test
+    void exemptCommandsWriteNothing_areNotCharged() {
+        exemptPrefixes = List.of("lock/");
+        start(config -> config.quotaBytes(LARGE_BYTES));
+        call(put("lock/a", 0));
+        assertFails(EtcdError.NO_SPACE, send(put("k")));
+
+        var acquire = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder().setKey(bytes("lock/a")).setVersion(0))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put("lock/a", STATE_BYTES / 10)))
+                .addFailure(RequestOp.newBuilder()
+                        .setRequestRange(RangeRequest.newBuilder().setKey(bytes("lock/a"))));
+        for (int i = 0; i < 3; i++) {
+            call(acquire);
+            assertFails(
+                    EtcdError.LEASE_NOT_FOUND,
+                    send(put("lock/a", STATE_BYTES / 10).setLease(4711)));
+        }
     }
 
     @Test
