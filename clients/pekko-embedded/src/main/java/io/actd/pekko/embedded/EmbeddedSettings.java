@@ -1,5 +1,7 @@
 package io.actd.pekko.embedded;
 
+import static java.util.stream.Collectors.joining;
+
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import com.typesafe.config.Config;
@@ -26,6 +28,13 @@ import org.apache.pekko.actor.Address;
 record EmbeddedSettings(Config config) {
     private static final String PREFIX = "actd.embedded.";
     private static final String ARTERY = "pekko.remote.artery.";
+
+    /**
+     * What a node must be able to write on a full store: its leases, and what Cluster Sharding remembers. Otherwise a
+     * crash would end all nodes, and nobody could make room.
+     */
+    private static final List<String> EXEMPT_KEYS = List.of(
+            "lease/", "loan/", "stopping/", "journal//sharding/", "journal-id//sharding/", "snapshot//sharding/");
 
     /** The values of {@code mode}. */
     enum Mode {
@@ -132,10 +141,10 @@ record EmbeddedSettings(Config config) {
     /** Returns the flags that do not depend on the node. */
     Map<String, String> furtherFlags() {
         var flags = new HashMap<String, String>();
-        // Without its leases, a crash on a full store would end all nodes, and nobody could make room.
+        var prefix = config.getString("actd.prefix");
         flags.put(
                 "nospace-exempt-prefixes",
-                "%1$slease/,%1$sloan/,%1$sstopping/".formatted(config.getString("actd.prefix")));
+                EXEMPT_KEYS.stream().map(prefix::concat).collect(joining(",")));
         var further = config.getConfig(PREFIX + "flags");
         further.root().keySet().forEach(flag -> flags.put(flag, further.getString(flag)));
         return flags;

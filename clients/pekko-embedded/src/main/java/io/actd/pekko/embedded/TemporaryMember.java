@@ -26,6 +26,8 @@ final class TemporaryMember {
             var dir = Files.createTempDirectory("actd");
             system.registerOnTermination(() -> delete(dir)); // Pekko runs the last of these callbacks first
             var flags = new HashMap<>(furtherFlags);
+            flags.values().removeIf(String::isEmpty);
+            flags.put("name", "temporary");
             flags.put("data-dir", dir.toString());
             flags.put("listen-client-urls", FREE_PORT);
             flags.put("advertise-client-urls", FREE_PORT);

@@ -271,16 +271,22 @@ class EmbeddedStoreIT {
     @Test
     @Tag("slow")
     void storeIsFull_shardStillGetsItsLeaseAndTheEntityRecovers() throws Exception {
-        var node =
-                start(1, SINGLE + "pekko.cluster.roles += client\nactd.embedded.flags.quota-backend-bytes = 1000000");
+        var node = start(1, SINGLE + """
+                actd.embedded.flags.quota-backend-bytes = 1000000
+                pekko.cluster { roles += client, sharding { remember-entities = on, remember-entities-store = eventsourced } }
+                """);
         formCluster(node);
         awaitReady(node);
         assertEquals(1L, count(node));
         var store = ActdStore.get(node).store();
-        assertThrows(StoreException.class, () -> store.put("large", "x".repeat(1_100_000)));
+        // A single large put would raise an alarm that clears itself, because the store would still have room.
+        assertThrows(StoreException.class, () -> {
+            for (int i = 0; i < 1000; i++) store.put("filler/" + i, "x".repeat(20_000));
+        });
         assertThrows(StoreException.class, () -> store.put("small", ""));
 
         assertEquals(1L, join(Patterns.ask(shardRegion(node), 0, TIMEOUT)));
+        assertThrows(StoreException.class, () -> store.put("small", ""));
     }
 
     @Test
@@ -343,7 +349,9 @@ class EmbeddedStoreIT {
     @Test
     @Tag("slow")
     void storeIsOff_shardsAndPersistenceWorkWithoutIt() throws Exception {
-        var node = start(1, CLIENT + "include required(classpath(\"actd-embedded-off.conf\"))");
+        var node = start(
+                1,
+                CLIENT + "actd.tls.trusted-ca = absent.crt\ninclude required(classpath(\"actd-embedded-off.conf\"))");
         formCluster(node);
         join(EmbeddedStore.available(node));
         assertTrue(join(new MemberHealthCheck(node).get()));
