@@ -133,6 +133,7 @@ max-wals: uint
 memory-mlock: bool
 metrics: string
 name: string
+nospace-exempt-prefixes: list
 peer-auto-tls: bool
 peer-cert-allowed-cn: list
 peer-cert-allowed-hostname: list
