@@ -3,7 +3,7 @@
 //
 // It prints "ready" when its clients are connected, and starts when its standard input is closed. At the end it prints
 // a line with the elapsed seconds and the number of failures, then the latency of each operation in microseconds.
-// The workloads "restart", "commands", "churn" and "overload" differ: see observeRestart, serveCommands and serveSteps.
+// The workloads "commands", "churn" and "overload" differ: see serveCommands and serveSteps.
 package main
 
 import (
@@ -29,6 +29,9 @@ import (
 // How long operations in flight may take to complete after the end of a run.
 const gracePeriod = 2 * time.Minute
 
+// The deadline of a single call, which is longer than the servers' own request timeout.
+const callTimeout = 10 * time.Second
+
 // A run is one execution of a workload.
 type run struct {
 	ctx      context.Context
@@ -48,7 +51,7 @@ type run struct {
 func main() {
 	endpoints := flag.String("endpoints", "http://127.0.0.1:2379", "client URLs; the clients are spread over them")
 	pki := flag.String("pki", "", "directory with ca.crt, client.crt and client.key, for mutual TLS")
-	name := flag.String("workload", "prepare", "restart, commands, churn, overload, or one of those in workloads.go")
+	name := flag.String("workload", "prepare", "commands, churn, overload, or one of those in workloads.go")
 	source := flag.String("source", "", "local IP address of the connections")
 	clients := flag.Int("clients", 64, "number of clients, each with its own connection")
 	seconds := flag.Int("seconds", 3, "for how long new operations are started; for commands, the deadline of each")
@@ -56,9 +59,6 @@ func main() {
 	flag.Parse()
 	urls := strings.Split(*endpoints, ",")
 	switch *name {
-	case "restart":
-		observeRestart(urls, *clients)
-		return
 	case "commands":
 		serveCommands(urls, time.Duration(*seconds)*time.Second)
 		return

@@ -34,7 +34,6 @@ var workloads = map[string]func(*run){
 	"update":          update,
 	"ordinary":        func(r *run) { ordinary(r, time.Second/ordinaryRate) },
 	"ordinary-warmup": func(r *run) { ordinary(r, 0) },
-	"puts":            floodPuts(500, smallBytes),
 
 	"victim":        victim,
 	"lease-objects": leaseObjects,

@@ -36,7 +36,9 @@ public final class Bench implements Callable<Integer> {
             defaultValue = "target/etcd-3.7.5/etcd")
     private String etcd = "";
 
-    @Option(names = "--members", description = "members of each cluster (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--members",
+            description = "with --kubernetes or --standby: members of each cluster (default: ${DEFAULT-VALUE})")
     private int members = 1;
 
     @Option(names = "--baseline", description = "the launcher of another build of actd, which runs instead of etcd")
@@ -50,34 +52,34 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--no-write",
-            description = "only print the results; implied by --baseline (except with"
-                    + " --sizes), --flag, --tls, and other than 1 or 3 members")
+            description =
+                    "only print the results; implied by --baseline," + " --flag, --tls, and other than 1 or 3 members")
     private boolean noWrite;
 
     @Option(
             names = "--seconds",
-            description = "of a round (default: 5; with --kubernetes 10, --fairness 6, --start 6 for idle, 30"
-                    + " for cluster, 60 for ordinary and 25 for puts), or of a step of --overload (default: 10) or"
+            description = "of a round (default: with --compare 5, --kubernetes 10, --fairness 6, --start 6 for idle, 30"
+                    + " for cluster and 60 for ordinary), or of a step of --overload (default: 10) or"
                     + " --large (default: that of --compaction-seconds)")
     private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(
             names = "--rounds",
-            description = "measured rounds (default: 2; with --failures 1; with --start 3; with"
-                    + " --managed 4; with --kubernetes 1, and twice as many of update)")
+            description = "measured rounds (default: with --compare 2; with --failures 1; with --start 3;"
+                    + " with --kubernetes 1, and twice as many of update)")
     private Optional<Integer> roundsOption = Optional.empty();
 
     @Option(
             names = "--runs",
             description = "repeat everything on new members, and report the medians (default:"
-                    + " ${DEFAULT-VALUE}); for single requests, --kubernetes, --start, --sizes, --large and"
+                    + " ${DEFAULT-VALUE}); for --compare, --kubernetes, --start, --standby, --sizes, --large and"
                     + " --overload")
     private int runs = 1;
 
     @Option(
             names = "--warm-up",
-            description = "most seconds of warm-up for each workload (default: 30, with --kubernetes 60, and"
-                    + " twice that for a cluster; with --fairness 3; with --failures 45;"
+            description = "most seconds of warm-up for each workload (default: with --compare 15; with --kubernetes 60,"
+                    + " and twice that for a cluster; with --fairness 3; with --failures 45;"
                     + " with --overload 60; with --large that of --compaction-seconds)")
     private Optional<Integer> warmUpOption = Optional.empty();
 
@@ -94,32 +96,27 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--kubernetes",
-            description = "measure the load of a Kubernetes API server instead, with etcd's Go"
+            description = "measure the load of a Kubernetes API server, with etcd's Go"
                     + " client (needs Go), after a start and in the steady state")
     private boolean kubernetes;
 
     @Option(
             names = "--start",
-            description = "measure new members instead (needs Go). --only selects from idle (start time"
-                    + " and RSS of one), cluster (CPU time of three idle members), ordinary (240"
-                    + " requests a second on three) and puts (on three)")
+            description = "measure new members (needs Go). --only selects from idle (start time"
+                    + " and RSS of one), cluster (CPU time of three idle members) and ordinary (240"
+                    + " requests a second on three)")
     private boolean start;
 
     @Option(
-            names = "--restart",
-            description = "measure instead what 50 Go clients notice of a rolling restart of three members (needs Go)")
-    private boolean restart;
-
-    @Option(
             names = "--fairness",
-            description = "measure instead a modest client beside aggressors, on three members (needs Go)."
+            description = "measure a modest client beside aggressors, on three members (needs Go)."
                     + " --only selects from none, small-puts, events, lists, watches, undo, connections,"
                     + " large-puts and leases. A full run rewrites its section in testing/bench/RESULTS.md")
     private boolean fairness;
 
     @Option(
             names = "--overload",
-            description = "measure instead what three members serve when they are offered more than their peak rate"
+            description = "measure what three members serve when they are offered more than their peak rate"
                     + " (needs Go, taskset and two cores)")
     private boolean overload;
 
@@ -131,7 +128,7 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--failures",
-            description = "measure instead what clients notice of the faults of one member (needs root, Go, nft"
+            description = "measure what clients notice of the faults of one member (needs root, Go, nft"
                     + " and loop devices). --only selects from silent, cut-off, send-only, receive-only, slow,"
                     + " hanging-disk, full-disk, stopped, killed and damaged-store, each with -leader or -follower,"
                     + " and flapping-follower")
@@ -145,30 +142,18 @@ public final class Bench implements Callable<Integer> {
     private List<String> servers = List.of();
 
     @Option(
-            names = "--managed",
-            description = "measure instead five members of actd with managed membership. --only selects"
-                    + " from watchers (on replicas) and repair (of killed voters)")
-    private boolean managed;
-
-    @Option(
             names = "--standby",
             arity = "0..1",
             fallbackValue = "500000x2048",
             paramLabel = "KEYSxBYTES",
-            description = "measure instead a standby of etcd. --only selects from follow (against etcdctl"
+            description = "measure a standby of etcd. --only selects from follow (against etcdctl"
                     + " make-mirror) and takeover (against an import, with a store of ${FALLBACK-VALUE})")
     private Optional<StoreSize> standby = Optional.empty();
 
     @Option(
-            names = "--store-mib",
-            split = ",",
-            description = "with --managed: the sizes of the store for repair (default: 0,256)")
-    private List<Integer> storeMib = List.of(0, 256);
-
-    @Option(
             names = "--memory",
             paramLabel = "MINUTES",
-            description = "instead run three members of actd and a standby in cgroups under the requests of a"
+            description = "run three members of actd and a standby in cgroups under the requests of a"
                     + " Kubernetes API server (needs root); fails if a request fails, the leader changes, or memory,"
                     + " disk space, files or threads still grow at the end. Warm-up takes up to an hour,"
                     + " so use 120")
@@ -181,7 +166,7 @@ public final class Bench implements Callable<Integer> {
             names = "--sizes",
             split = ",",
             paramLabel = "KEYSxBYTES",
-            description = "measure instead one member with a store of each of these sizes, such as 1000000x2048,"
+            description = "measure one member with a store of each of these sizes, such as 1000000x2048,"
                     + " and add the results to docs/operations/sizing.md. --only selects rows")
     private List<StoreSize> sizes = List.of();
 
@@ -190,7 +175,7 @@ public final class Bench implements Callable<Integer> {
             arity = "0..1",
             fallbackValue = "60000x20000",
             paramLabel = "KEYSxBYTES",
-            description = "measure instead three members with a large store (default: ${FALLBACK-VALUE}) under"
+            description = "measure three members with a large store (default: ${FALLBACK-VALUE}) under"
                     + " updates, through compactions, a kill and a new member (needs Go)")
     private Optional<StoreSize> large = Optional.empty();
 
@@ -234,8 +219,9 @@ public final class Bench implements Callable<Integer> {
         if (earlierBuild.isPresent()) {
             baseline = earlierBuild;
             members = 3;
-            only = Pattern.compile("(1 000 in flight|1 client), leader|Put, 100 in flight");
-            warmUpOption = warmUpOption.or(() -> Optional.of(15));
+        } else if (!selectsBenchmark()) {
+            System.err.println("select a benchmark, such as --kubernetes; --help lists them");
+            return 2;
         }
         var known = List.of("actd", other());
         if (!known.containsAll(servers)) {
@@ -248,7 +234,8 @@ public final class Bench implements Callable<Integer> {
         if (large.isPresent()) return measureLarge(large.get(), selected, workDir) ? 0 : 1;
         if (overload) {
             var benchmark = new OverloadBenchmark(warmUpOption.orElse(60), secondsOption.orElse(10), multiples);
-            return alternate("overload", benchmark, benchmark.describe(), selected, workDir) ? 0 : 1;
+            var section = runs(other()) ? Optional.of("overload") : Optional.<String>empty();
+            return alternate(section, benchmark, benchmark.describe(), selected, workDir) ? 0 : 1;
         }
         if (failures) return measureFailures(selected, workDir) ? 0 : 1;
         if (!sizes.isEmpty()) {
@@ -268,17 +255,13 @@ public final class Bench implements Callable<Integer> {
                 size -> new ServerUnderTest("actd", size, usesTls(), workDir).start(actd, flags);
         ServerUnderTest.Starter startEtcd =
                 size -> new ServerUnderTest(other(), size, usesTls(), workDir).start(baseline.orElse(etcd), List.of());
-        if (kubernetes || start || restart || fairness) KubernetesBenchmark.buildGenerator();
+        if (kubernetes || start || fairness) KubernetesBenchmark.buildGenerator();
         boolean hasSection = baseline.isEmpty() && flags.isEmpty() && !tls && (members == 1 || members == 3);
         var results = new ResultsFile(Path.of(""), hasSection && !noWrite);
         if (fairness) {
             compareFairness(startActd, startEtcd, results);
-        } else if (managed) {
-            measureManaged(workDir, results);
         } else if (standby.isPresent()) {
             measureStandby(standby.get(), workDir, results);
-        } else if (restart) {
-            RestartBenchmark.compare(startActd, startEtcd, out);
         } else {
             for (int run = 0; run < runs; run++) {
                 if (start) compareNewMembers(new StartBenchmark(startActd, startEtcd), results);
@@ -288,6 +271,18 @@ public final class Bench implements Callable<Integer> {
         results.summarize();
         results.print(out);
         return 0;
+    }
+
+    private boolean selectsBenchmark() {
+        return kubernetes
+                || start
+                || fairness
+                || overload
+                || failures
+                || standby.isPresent()
+                || large.isPresent()
+                || memoryMinutes.isPresent()
+                || !sizes.isEmpty();
     }
 
     private void compareNewMembers(StartBenchmark benchmark, ResultsFile results) throws Exception {
@@ -300,7 +295,6 @@ public final class Bench implements Callable<Integer> {
         if (only.matcher("ordinary").find()) {
             for (var row : benchmark.ordinaryLoad(secondsOption.orElse(60))) results.add("start-puts", row);
         }
-        if (only.matcher("puts").find()) results.add("start-puts", benchmark.firstPuts(secondsOption.orElse(25)));
     }
 
     private void compareLoads(
@@ -309,7 +303,8 @@ public final class Bench implements Callable<Integer> {
         try (var ours = startActd.start(members);
                 var theirs = startEtcd.start(members)) {
             if (kubernetes) {
-                new KubernetesBenchmark(workDir, members, steadyState(10, 1, 60)).compare(ours, theirs, only, results);
+                new KubernetesBenchmark(workDir, members, steadyState(10, 1, members == 1 ? 60 : 120))
+                        .compare(ours, theirs, only, results);
             } else {
                 compareRequests(ours, theirs, results);
             }
@@ -372,14 +367,17 @@ public final class Bench implements Callable<Integer> {
             System.err.println("choose another --dir, a smaller store, or --no-disk-check");
             return false;
         }
-        return alternate("large", LargeRun.benchmark(settings), settings.describe(), names, workDir);
+        var section = Optional.of(runs(other()) ? "large" : "large-actd");
+        return alternate(section, LargeRun.benchmark(settings), settings.describe(), names, workDir);
     }
 
-    /**
-     * Returns whether all runs were complete. Writes the section after each round; actd alone has a section of its own.
-     */
+    /** Returns whether all runs were complete. Writes the section, if there is one, after each round. */
     private boolean alternate(
-            String section, AlternatingRuns.Benchmark benchmark, String conditions, List<String> names, Path workDir)
+            Optional<String> section,
+            AlternatingRuns.Benchmark benchmark,
+            String conditions,
+            List<String> names,
+            Path workDir)
             throws IOException, InterruptedException {
         KubernetesBenchmark.buildGenerator();
         var results = new ResultsFile(Path.of(""), runs("actd") && baseline.isEmpty() && flags.isEmpty() && !noWrite);
@@ -389,7 +387,7 @@ public final class Bench implements Callable<Integer> {
         var alternation = new AlternatingRuns(selected, workDir, out);
         for (int run = 0; run < runs; run++) {
             alternation.runRound(benchmark);
-            results.replace(runs(other()) ? section : section + "-actd", alternation.report(conditions));
+            if (section.isPresent()) results.replace(section.get(), alternation.report(conditions));
         }
         out.print(alternation.report(conditions));
         return !alternation.hasFailed();
@@ -419,7 +417,8 @@ public final class Bench implements Callable<Integer> {
     }
 
     private void measureSizes(Path workDir) throws Exception {
-        var results = new StoreSizeResults(Path.of(""), flags.isEmpty() && !noWrite);
+        boolean writes = baseline.isEmpty() && flags.isEmpty() && !noWrite;
+        var results = new StoreSizeResults(Path.of(""), writes);
         for (var size : Iterables.concat(Collections.nCopies(runs, sizes))) {
             for (var name : List.of("actd", other())) {
                 if (!runs(name)) continue;
@@ -431,7 +430,7 @@ public final class Bench implements Callable<Integer> {
                 }
             }
         }
-        new ResultsFile(Path.of(""), flags.isEmpty() && !noWrite).summarize();
+        new ResultsFile(Path.of(""), writes).summarize();
         out.print("\n" + results.tables(other()));
         ServerUnderTest.delete(workDir);
     }
@@ -439,25 +438,23 @@ public final class Bench implements Callable<Integer> {
     /** The options, with these defaults. */
     private SteadyState steadyState(int seconds, int rounds, int maxWarmUpSeconds) {
         return new SteadyState(
-                secondsOption.orElse(seconds),
-                roundsOption.orElse(rounds),
-                warmUpOption.orElse(members == 1 ? maxWarmUpSeconds : 2 * maxWarmUpSeconds));
+                secondsOption.orElse(seconds), roundsOption.orElse(rounds), warmUpOption.orElse(maxWarmUpSeconds));
     }
 
     private void compareRequests(ServerUnderTest ours, ServerUnderTest theirs, ResultsFile results) throws Exception {
-        var steadyState = steadyState(5, 2, 30);
+        var steadyState = steadyState(5, 2, 15);
         int seconds = steadyState.seconds();
-        Workloads.prepare(ours);
-        Workloads.prepare(theirs);
-        for (var workload : Workloads.of(members)) {
+        Workloads.advanceRevision(ours); // creates the key that the Gets read
+        Workloads.advanceRevision(theirs);
+        for (var workload : Workloads.SMALL_REQUESTS) {
             if (!only.matcher(workload.name()).find()) continue;
             var row = steadyState.compare(
                     workload.name(), () -> round(workload, ours, seconds), () -> round(workload, theirs, seconds));
-            results.add("requests-" + members, row.table());
+            results.add("small requests", row.table());
         }
     }
 
-    private static Sample round(Workload workload, ServerUnderTest target, int seconds) throws Exception {
+    private static Sample round(H2Load workload, ServerUnderTest target, int seconds) throws Exception {
         var sample = workload.run(target, seconds).print(workload.name(), target.name);
         target.usage().awaitIdle();
         return sample;
@@ -480,24 +477,6 @@ public final class Bench implements Callable<Integer> {
                 report.tables());
         out.print(section);
         if (report.isComplete()) results.replace("fairness", section);
-    }
-
-    private void measureManaged(Path workDir, ResultsFile results) throws Exception {
-        ServerUnderTest.Starter starter = size -> new ServerUnderTest("actd", size, false, workDir)
-                .startManaged(actd, flags, RepairBenchmark.GRACE_PERIOD);
-        if (only.matcher("watchers").find()) {
-            var benchmark =
-                    new ReplicaBenchmark(secondsOption.orElse(5), roundsOption.orElse(4), warmUpOption.orElse(30));
-            try (var cluster = starter.start(5)) {
-                results.add("managed-watchers", benchmark.run(cluster));
-            }
-        }
-        if (!only.matcher("repair").find()) return;
-        for (int mib : storeMib) {
-            try (var cluster = starter.start(5)) {
-                results.add("managed-repair", new RepairBenchmark(cluster).run(mib));
-            }
-        }
     }
 
     private void measureStandby(StoreSize size, Path workDir, ResultsFile results) throws Exception {

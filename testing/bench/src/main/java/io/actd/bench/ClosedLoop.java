@@ -1,52 +1,35 @@
 package io.actd.bench;
 
-import io.grpc.CallOptions;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
-import java.util.concurrent.Future;
+import io.actd.protocol.api.KVGrpc;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
-/**
- * Keeps a fixed number of requests in flight: sends the next request when an earlier one completes. Compacts the store
- * afterwards, so that large values do not fill it.
- *
- * @param request creates a request from its number, which is unique within the run
- */
-record ClosedLoop<Q>(String name, MethodDescriptor<Q, ?> method, LongFunction<Q> request, int inFlight)
-        implements Workload {
-    @Override
-    public Sample run(ServerUnderTest target, int seconds) throws Exception {
+/** Keeps a fixed number of Puts in flight at the leader: sends the next one when an earlier one completes. */
+record ClosedLoop(int inFlight) {
+    private static final int CONNECTIONS = 4;
+    private static final int KEYS = 100_000;
+
+    /** Starts Puts for this long, and returns when the last one has completed. */
+    void run(ServerUnderTest target, int seconds) throws InterruptedException {
+        int port = target.leaderPort();
+        var channels = Stream.generate(() -> ServerUnderTest.channel(port))
+                .limit(CONNECTIONS)
+                .toList();
         try {
-            return runWithoutCompaction(target, seconds);
+            var stubs = channels.stream().map(KVGrpc::newFutureStub).toList();
+            var permits = new Semaphore(inFlight);
+            long endNanos = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+            for (int number = 0; System.nanoTime() - endNanos < 0; number++) {
+                permits.acquire();
+                stubs.get(number % CONNECTIONS)
+                        .put(Workloads.put("d", number % KEYS))
+                        .addListener(permits::release, Runnable::run);
+            }
+            permits.acquire(inFlight);
         } finally {
-            Workloads.compact(target);
+            channels.forEach(ManagedChannel::shutdownNow);
         }
-    }
-
-    Sample runWithoutCompaction(ServerUnderTest target, int seconds) throws Exception {
-        try (var measurement = new Measurement(target)) {
-            return measurement.run(seconds, endNanos -> send(measurement, endNanos));
-        }
-    }
-
-    private long send(Measurement measurement, long endNanos) throws InterruptedException {
-        var permits = new Semaphore(inFlight);
-        var failed = new AtomicLong();
-        for (long number = 0; System.nanoTime() < endNanos; number++) {
-            permits.acquire();
-            long startNanos = System.nanoTime();
-            var call = measurement.channel(number).newCall(method, CallOptions.DEFAULT);
-            var response = ClientCalls.futureUnaryCall(call, request.apply(number));
-            Runnable onDone = () -> {
-                if (response.state() == Future.State.SUCCESS) measurement.completed(startNanos);
-                else failed.incrementAndGet();
-                permits.release();
-            };
-            response.addListener(onDone, Runnable::run);
-        }
-        permits.acquire(inFlight);
-        return failed.get();
     }
 }

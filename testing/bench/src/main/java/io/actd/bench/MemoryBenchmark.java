@@ -4,8 +4,14 @@ import static io.actd.bench.Comparison.number;
 
 import com.google.common.math.Quantiles;
 import com.google.protobuf.ByteString;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.extension.StandbyState;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -125,10 +131,20 @@ final class MemoryBenchmark {
             throws InterruptedException {
         for (long start = System.nanoTime(); System.nanoTime() - start < time.toNanos(); ) {
             var channels = ports.stream().map(ServerUnderTest::channel).toList();
-            channels.forEach(channel -> FanOut.watch(channel, key, response -> {}));
+            channels.forEach(channel -> watch(channel, key));
             Thread.sleep(WATCH_LIFETIME);
             channels.forEach(ManagedChannel::shutdownNow);
         }
+    }
+
+    /** Watches a key on a new stream until the channel is shut down, and discards the events. */
+    private static void watch(ManagedChannel channel, ByteString key) {
+        var call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        call.request(Integer.MAX_VALUE);
+        call.sendMessage(WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key))
+                .build());
     }
 
     private void report(String problem) {

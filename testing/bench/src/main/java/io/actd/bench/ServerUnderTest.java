@@ -50,9 +50,6 @@ import java.util.stream.DoubleStream;
 
 /** A server under test: one process or a cluster, with new data directories, on the loopback interface. */
 final class ServerUnderTest implements AutoCloseable {
-    /** The number of voters with managed membership. */
-    static final int VOTERS = 3;
-
     /** Long enough for any operation on a large store. */
     static final Duration TIMEOUT = Duration.ofHours(1);
 
@@ -112,8 +109,7 @@ final class ServerUnderTest implements AutoCloseable {
 
     private void launch(List<String> command, int port, String clusterState) {
         var member = memberFlags(port);
-        if (MemberFlags.isManaged(commonFlags)) member.remove("initial-cluster");
-        else member.put("initial-cluster-state", clusterState);
+        member.put("initial-cluster-state", clusterState);
         var line = new ArrayList<>(command);
         line.addAll(MemberFlags.arguments(member));
         line.addAll(commonFlags);
@@ -193,20 +189,8 @@ final class ServerUnderTest implements AutoCloseable {
         });
     }
 
-    /** Like {@link #start}, with managed membership. */
-    ServerUnderTest startManaged(String command, List<String> flags, Duration gracePeriod)
-            throws IOException, InterruptedException {
-        var all = new ArrayList<>(MemberFlags.managed(
-                clientPorts.stream().limit(VOTERS).map(port -> name + port).toList(),
-                clientPorts.stream().map(this::peerUrl).toList(),
-                dataDir));
-        all.add("--voter-grace-period=" + gracePeriod.toSeconds() + "s");
-        all.addAll(flags);
-        return start(command, all);
-    }
-
     /** Kills the member with this client port for good. */
-    void kill(int port) {
+    private void kill(int port) {
         int member = clientPorts.indexOf(port);
         clientPorts.remove(member);
         processes.remove(member).close();
@@ -218,12 +202,6 @@ final class ServerUnderTest implements AutoCloseable {
         processes.forEach(ExternalMember::awaitExit);
         processes.forEach(ExternalMember::relaunch);
         for (int member = 0; member < processes.size(); member++) awaitServing(member);
-    }
-
-    /** Stops one member with SIGTERM, starts it again, and waits until it serves. */
-    void restart(int member) {
-        processes.get(member).terminate();
-        relaunch(member);
     }
 
     /** Kills one member with SIGKILL. */

@@ -23,8 +23,7 @@ import java.util.concurrent.CompletableFuture;
 record StandbyBenchmark(String actd, String etcd, int members, Path workDir) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int WARM_UP_PUTS = 100;
-    private static final ClosedLoop<?> PEAK =
-            new ClosedLoop<>("Put", KVGrpc.getPutMethod(), n -> Workloads.put("d", n % 100_000), 500);
+    private static final ClosedLoop PEAK = new ClosedLoop(500);
 
     /** Puts as fast as the source can, first with a standby and then with a mirror. */
     Table follow(int warmUpSeconds, int seconds) throws Exception {
@@ -33,10 +32,10 @@ record StandbyBenchmark(String actd, String etcd, int members, Path workDir) {
         double lagSeconds;
         try (var source = startEtcd(members);
                 var standby = startStandby(source)) {
-            PEAK.runWithoutCompaction(source, warmUpSeconds);
+            PEAK.run(source, warmUpSeconds);
             long first = awaitCopy(source, standby);
             long startNanos = System.nanoTime();
-            PEAK.runWithoutCompaction(source, seconds);
+            PEAK.run(source, seconds);
             double loadSeconds = secondsSince(startNanos);
             long revisions = awaitCopy(source, standby) - first;
             lagSeconds = secondsSince(startNanos) - loadSeconds;
@@ -73,7 +72,7 @@ record StandbyBenchmark(String actd, String etcd, int members, Path workDir) {
                 awaitRevision(target, empty + 1);
                 long first = revision(target);
                 long startNanos = System.nanoTime();
-                PEAK.runWithoutCompaction(source, seconds);
+                PEAK.run(source, seconds);
                 return (revision(target) - first) / secondsSince(startNanos);
             } finally {
                 mirror.destroyForcibly();

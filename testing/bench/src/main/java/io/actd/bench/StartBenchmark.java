@@ -107,17 +107,6 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
         }
     }
 
-    /** Puts on three members, from the moment when all serve. */
-    Table firstPuts(int seconds) throws IOException, InterruptedException {
-        return new Comparison("Put, 500 clients", puts(actd, seconds), puts(etcd, seconds), seconds + " s").table();
-    }
-
-    private static Sample puts(ServerUnderTest.Starter starter, int seconds) throws IOException, InterruptedException {
-        try (var target = starter.start(3)) {
-            return run(target, "puts", seconds);
-        }
-    }
-
     private static Sample run(ServerUnderTest target, String workload, int seconds)
             throws IOException, InterruptedException {
         var generator = KubernetesBenchmark.startGenerator(

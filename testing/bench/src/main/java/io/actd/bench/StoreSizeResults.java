@@ -109,10 +109,6 @@ final class StoreSizeResults {
         values.forEach((k, v) -> lines.add(String.join(",", k.server, k.size.toString(), k.figure, number(v))));
         Collections.sort(lines);
         Files.write(csv, lines);
-        if (!sizes("baseline").isEmpty()) {
-            new ResultsFile(root, true).replace("store-sizes-baseline", "\n" + tables("baseline") + "\n");
-        }
-        if (sizes("actd", "etcd").isEmpty()) return;
         var charts = Files.createDirectories(root.resolve("docs/benchmarks"));
         Files.writeString(charts.resolve("store-sizes.svg"), chart());
         var image = "![Memory, disk space and time against the size of the store](../benchmarks/store-sizes.svg)";
