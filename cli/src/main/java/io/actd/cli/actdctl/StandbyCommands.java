@@ -70,13 +70,10 @@ final class StandbyCommands extends CommandGroup {
                             + (promoted ? ", took over at " + state.getPromotedRevision() : ""));
             if (!promoted) {
                 printLine("Writes", status.getForwardsWrites() ? "forwarded to the source" : "refused");
+                var revisions = status.getSourceError().isEmpty() ? status.getLagRevisions() : "an unknown number of";
                 printLine(
                         "Lag",
-                        String.format(
-                                Locale.ROOT,
-                                "%d revisions, %.1f s",
-                                status.getLagRevisions(),
-                                status.getLagMillis() / 1e3));
+                        String.format(Locale.ROOT, "%s revisions, %.1f s", revisions, status.getLagMillis() / 1e3));
             }
             printLine(
                     "Hashes",

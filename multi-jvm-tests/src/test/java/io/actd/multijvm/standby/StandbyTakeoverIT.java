@@ -101,6 +101,7 @@ class StandbyTakeoverIT extends StandbyTestBase {
             assertContains("1", succeeds(etcdctl(second, "get a --consistency=s")));
             watch.create(WatchCreateRequest.newBuilder().setKey(bytes("a")).build());
             fails("cannot reach", () -> change(second, Action.PROMOTE));
+            fails("an unknown number of revisions", actdctl(second, "standby status"));
             assertContains(
                     "after revision " + revision + " is lost", succeeds(actdctl(second, "standby promote --force")));
             assertEquals(revision + 1_000_000_000, watch.stream().await(1).getCompactRevision());
