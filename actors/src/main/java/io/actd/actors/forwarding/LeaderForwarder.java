@@ -51,7 +51,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * the next leader.
  *
  * <p>It tracks the requests itself, and not in {@code PeerQueries}, because a request belongs to no single peer. It
- * waits while there is no leader, and moves on when the leader changes.
+ * waits while there is no leader, and moves on when the leader changes. An abandoned request is not sent.
  *
  * <p>Senders: {@code MemberFacade} sends {@link Forward}, {@code PeerMessageRouter} sends {@link FromPeer}, and the
  * guardian sends {@link LeaderChanged}.
@@ -249,7 +249,12 @@ public final class LeaderForwarder extends AbstractTimerBehavior<LeaderForwarder
     private void send(long id, PendingRequest call) {
         long leader = member.status().leader();
         var reply = call.forward.reply();
-        if (leader == 0 || reply.isAbandoned()) return;
+        if (reply.isAbandoned()) {
+            pending.remove(id);
+            reply.complete(Outcome.failure(EtcdError.CANCELED));
+            return;
+        }
+        if (leader == 0) return;
         var request = call.forward.toLeaderRequest(id, member.status().term());
         if (leader == member.memberId()) {
             pending.remove(id);

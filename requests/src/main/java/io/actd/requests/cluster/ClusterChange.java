@@ -122,7 +122,8 @@ public interface ClusterChange extends Procedure, RootOperation {
         @Override
         public CompletionStage<Message> execute(Call call) {
             var move = MoveLeaderRequest.newBuilder().setTargetID(request.getTargetId());
-            return ResponseCallback.ask(callback -> call.member().forward(move, callback), Message.class);
+            return ResponseCallback.ask(
+                    callback -> call.member().forward(move, callback), Message.class, call::isUnwanted);
         }
     }
 

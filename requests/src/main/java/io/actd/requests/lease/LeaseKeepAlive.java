@@ -65,6 +65,7 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
 
     private CompletionStage<Message> renew(Call call) {
         var renewal = LeaseKeepAliveRequest.newBuilder().setID(request.getID());
-        return ResponseCallback.ask(callback -> call.member().forward(renewal, callback), Message.class);
+        return ResponseCallback.ask(
+                callback -> call.member().forward(renewal, callback), Message.class, call::isUnwanted);
     }
 }

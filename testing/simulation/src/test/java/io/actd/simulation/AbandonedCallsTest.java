@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
@@ -71,6 +72,21 @@ class AbandonedCallsTest {
         begin(member, put("abandoned")).run();
 
         assertOnlyWantedIsApplied(wanted);
+    }
+
+    @Test
+    void keepAliveIsGivenUpAtACutOffMember_doesNotRenewTheLeaseLater() {
+        var follower = cluster.followers().getFirst();
+        cluster.call(LeaseGrantRequest.newBuilder().setID(1).setTTL(5).build());
+        cluster.call(put("leased").toBuilder().setLease(1).build());
+        forEachLink(follower, cluster.network::disconnect);
+
+        begin(follower, LeaseKeepAliveRequest.newBuilder().setID(1).build()).run();
+        cluster.runFor(3);
+        forEachLink(follower, cluster.network::reconnect);
+        cluster.runFor(3);
+
+        assertEquals(0, count("leased"));
     }
 
     @ParameterizedTest
