@@ -129,7 +129,10 @@ public final class LeaseClient extends Client {
 
     private void keepAlive(LeaseResponseChecker lease, Runnable next) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build();
+        long firstNanos = now();
         send(request, call -> {
+            // A member may have forwarded an earlier attempt before it refused it, and the network may delay that one.
+            if (call.startNanos() > firstNanos) lease.onRenewalAttempt(call.startNanos() + MAX_KEEP_ALIVE_DELAY_NANOS);
             if (call.result() instanceof CallResult.Success(LeaseKeepAliveResponse response)) {
                 report(response.getTTL() > 0 ? lease.checkRenewed(call.startNanos(), now()) : lease.checkGone(now()));
             } else {
