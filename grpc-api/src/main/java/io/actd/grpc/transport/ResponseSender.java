@@ -23,6 +23,8 @@ import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.Trailer;
+import org.apache.pekko.stream.AbruptStageTerminationException;
+import org.apache.pekko.stream.AbruptTerminationException;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.KillSwitch;
@@ -200,6 +202,9 @@ final class ResponseSender implements ResponseSink {
         if (exchange.isClosed()) return;
         if (failure == null) {
             finish(exchange.writeEnd(trailers));
+        } else if (failure instanceof AbruptStageTerminationException
+                || failure instanceof AbruptTerminationException) {
+            connection.abort(); // the member has stopped; gRPC would report a reset as INTERNAL, and not as UNAVAILABLE
         } else {
             log.atWarn().addKeyValue("error", failure.toString()).log("failed to stream response; resetting it");
             exchange.reset();

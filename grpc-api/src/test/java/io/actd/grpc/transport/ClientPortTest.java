@@ -15,8 +15,16 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.LimitReporter;
 import io.actd.requests.memory.ClientMemory;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -40,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.stream.SystemMaterializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -146,6 +155,37 @@ class ClientPortTest {
                 written.complete(null);
                 port.stop(Duration.ZERO).toCompletableFuture().get();
             }
+        }
+    }
+
+    @Test
+    void streamsAreTerminatedAbruptly_grpcClientGetsUnavailable(@TempDir Path dir) throws Exception {
+        try (var server = TestServer.start(dir)) {
+            var responses = new LinkedBlockingQueue<WatchResponse>();
+            var status = new CompletableFuture<Status>();
+            var call = server.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onMessage(WatchResponse response) {
+                            responses.add(response);
+                        }
+
+                        @Override
+                        public void onClose(Status closed, Metadata trailers) {
+                            status.complete(closed);
+                        }
+                    },
+                    new Metadata());
+            call.request(Integer.MAX_VALUE);
+            call.sendMessage(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(TestServer.bytes("a")))
+                    .build());
+            assertTrue(responses.take().getCreated());
+
+            SystemMaterializer.get(server.system()).materializer().shutdown();
+
+            assertEquals(Status.Code.UNAVAILABLE, status.get().getCode(), status.get()::toString);
         }
     }
 
