@@ -4,6 +4,7 @@
   <property name="name" value="actd-${project.version}"/>
   <property name="prefix" location="${release.directory}/${name}"/>
   <property name="grpc.jar" value="grpc-netty-shaded-${grpc.java.version}.jar"/>
+  <property name="lz4.jar" value="lz4-java-${lz4.version}.jar"/>
   <property name="rocksdb.jar" value="rocksdbjni-${rocksdb.version}.jar"/>
 
   <presetdef name="set-time"><touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/></presetdef>
@@ -21,10 +22,14 @@
       <copy todir="target/@{platform}/lib/actd">
         <fileset dir="target/all-platforms" includes="@{storage} native/*_epoll_@{arch}.${suffix.@{os}} lib/*-@{os}-@{arch}.jar"/>
       </copy>
-      <unzip src="target/stage/lib/actd/lib/lz4-java-${lz4.version}.jar" dest="target/@{platform}/lib/actd/native">
+      <unzip src="target/all-platforms/lib/${lz4.jar}" dest="target/@{platform}/lib/actd/native">
         <patternset includes="**/@{lz4}/liblz4-java.*"/>
         <flattenmapper/>
       </unzip>
+      <dated-zip destfile="target/@{platform}/lib/actd/lib/${lz4.jar}">
+        <zipfileset src="target/all-platforms/lib/${lz4.jar}" excludes="**/liblz4-java.*"/>
+        <zipfileset src="target/all-platforms/lib/${lz4.jar}" includes="**/@{lz4}/liblz4-java.*"/>
+      </dated-zip>
       <dated-zip destfile="target/@{platform}/lib/actd/lib/${grpc.jar}">
         <zipfileset src="target/all-platforms/lib/${grpc.jar}" excludes="META-INF/native/**"/>
         <restrict>
@@ -57,7 +62,7 @@
                    match="^(version|appVersion): .*" replace='\1: "${project.version}"'/>
     <delete dir="target/all-platforms"/>
     <move todir="target/all-platforms">
-      <fileset dir="target/stage/lib/actd" includes="native/* lib/${grpc.jar} lib/${rocksdb.jar} lib/leveldbjni-linux64-* lib/*-boringssl-static-*"/>
+      <fileset dir="target/stage/lib/actd" includes="native/* lib/${grpc.jar} lib/${lz4.jar} lib/${rocksdb.jar} lib/leveldbjni-linux64-* lib/*-boringssl-static-*"/>
     </move>
     <!-- The launchers load the storage engines from lib/actd/native, not from jars. -->
     <dated-zip destfile="target/stage/lib/actd/lib/${rocksdb.jar}">

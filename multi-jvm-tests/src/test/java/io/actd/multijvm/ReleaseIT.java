@@ -127,10 +127,10 @@ class ReleaseIT {
 
     @ParameterizedTest
     @CsvSource({
-        "linux-amd64, 7, (x86_64|linux64|linux64-musl|leveldbjni)\\.so",
-        "linux-arm64, 6, aarch_?64(-musl)?\\.so",
-        "darwin-amd64, 3, x86_64\\.jnilib",
-        "darwin-arm64, 3, (aarch_64|arm64)\\.jnilib"
+        "linux-amd64, 9, (x86_64|linux64|linux64-musl|leveldbjni|(native|linux/amd64)/liblz4-java)\\.so",
+        "linux-arm64, 8, (aarch_?64(-musl)?|(native|linux/aarch64)/liblz4-java)\\.so",
+        "darwin-amd64, 5, (x86_64\\.jnilib|(native|darwin/x86_64)/liblz4-java\\.dylib)",
+        "darwin-arm64, 5, ((aarch_64|arm64)\\.jnilib|(native|darwin/aarch64)/liblz4-java\\.dylib)"
     })
     void archive_hasEachJarOnceAndOnlyItsOwnNativeLibraries(String platform, int count, String ending)
             throws Exception {
