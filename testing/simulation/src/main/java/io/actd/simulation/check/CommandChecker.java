@@ -8,9 +8,11 @@ import io.actd.raft.Payload;
 import io.actd.simulation.cluster.Host;
 import io.actd.statemachine.CommandPayload;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -19,7 +21,7 @@ import java.util.function.Consumer;
  *
  * <ul>
  *   <li>Once a member knows that the caller of a Put has gone, it does not forward that Put, and no later leader
- *       appends it.
+ *       appends it. As in etcd, a message that only waits until a new term is durable counts as sent.
  *   <li>A leader lets no follower commit a change of permissions or alarms before it has done so itself (ADR 27).
  * </ul>
  */
@@ -29,6 +31,12 @@ public final class CommandChecker {
 
     /** For each abandoned Put, the term of its member at that time. */
     private final Map<PutRequest, Long> abandoned = new HashMap<>();
+
+    /** The abandoned Puts whose member had not responded to a heartbeat of that term yet. */
+    private final Set<PutRequest> mayAwaitSync = new HashSet<>();
+
+    /** By member. It sends no response before that term is durable. */
+    private final Map<Long, Long> termOfLastResponse = new HashMap<>();
 
     /** For each term, the indices of the changes of permissions and alarms that its leader has sent. */
     private final Map<Long, NavigableSet<Long>> changes = new HashMap<>();
@@ -42,7 +50,10 @@ public final class CommandChecker {
     /** Records that a member has learned of the end of the only call with this Put. */
     public void onAbandoned(PutRequest put, Host server) {
         var member = server.api();
-        if (member != null) abandoned.put(put, member.status().term());
+        if (member == null) return;
+        long term = member.status().term();
+        abandoned.put(put, term);
+        if (termOfLastResponse.getOrDefault(member.memberId(), 0L) < term) mayAwaitSync.add(put);
     }
 
     /** Checks a peer message; call for every message when it is sent. */
@@ -51,6 +62,8 @@ public final class CommandChecker {
             case PeerMessage.Raft(Message.AppendEntries append) -> checkAppend(append);
             case PeerMessage.Raft(Message.ForwardedProposal proposal) -> checkForwarded(proposal);
             case PeerMessage.RepeatedProposal repeated -> checkForwarded(repeated.proposal());
+            case PeerMessage.Raft(Message.HeartbeatResponse response) ->
+                termOfLastResponse.put(response.from(), response.term());
             default -> {}
         }
     }
@@ -59,7 +72,9 @@ public final class CommandChecker {
         if (proposal.type() != Entry.Type.NORMAL) return;
         for (Payload payload : proposal.payloads()) {
             var put = CommandPayload.decode(payload).getPut();
-            if (abandoned.containsKey(put)) onViolation.accept("ABANDONED_STAYS_LOST a member forwards " + put);
+            Long term = abandoned.get(put);
+            if (term == null || (mayAwaitSync.remove(put) && term == proposal.term())) continue;
+            onViolation.accept("ABANDONED_STAYS_LOST a member forwards " + put);
         }
     }
 
