@@ -130,6 +130,10 @@ final class DurabilityScenarios {
                         new Step(0, Kind.ISOLATE, RANDOM_HOST, 1_500),
                         crashAt(500, RANDOM_HOST, "wal-after-mark", false))
                 .rounds(
+                        9_000,
+                        new Step(0, Kind.ISOLATE, RANDOM_HOST, 4_000),
+                        crashAt(3_500, RANDOM_HOST, "copy-after-complete", true))
+                .rounds(
                         5_000,
                         new Step(0, Kind.SLOW_DISK, RANDOM_HOST, 5_000, 300),
                         new Step(0, Kind.ISOLATE, RANDOM_HOST, 800),
