@@ -113,7 +113,8 @@ class FullHeapIT {
     @ParameterizedTest
     @MethodSource("shapes")
     void fullCluster_survivesSnapshotRestartBackupAndDelete(List<Shape> shapes) {
-        var cluster = Members.start(servers, SMALL_HEAP, 3, "--snapshot-catchup-entries=10");
+        // Without a limit on the segments, the leader of a large store would keep its log for the stopped follower.
+        var cluster = Members.start(servers, SMALL_HEAP, 3, "--snapshot-catchup-entries=10", "--max-wals=1");
         var leader = cluster.leader();
         var follower = cluster.follower();
         try (var client = leader.connect()) {
