@@ -76,17 +76,18 @@ class AbandonedCallsTest {
 
     @Test
     void keepAliveIsGivenUpAtACutOffMember_doesNotRenewTheLeaseLater() {
-        var follower = cluster.followers().getFirst();
-        cluster.call(LeaseGrantRequest.newBuilder().setID(1).setTTL(5).build());
-        cluster.call(put("leased").toBuilder().setLease(1).build());
-        forEachLink(follower, cluster.network::disconnect);
+        assertKeepAliveHasNoEffect(follower -> begin(follower, keepAlive()).run());
+    }
 
-        begin(follower, LeaseKeepAliveRequest.newBuilder().setID(1).build()).run();
-        cluster.runFor(3);
-        forEachLink(follower, cluster.network::reconnect);
-        cluster.runFor(3);
+    @Test
+    void keepAliveTimesOutAtACutOffMember_doesNotRenewTheLeaseLater() {
+        assertKeepAliveHasNoEffect(follower -> begin(follower, RpcRequest.of(keepAlive()), Duration.ofSeconds(1)));
+    }
 
-        assertEquals(0, count("leased"));
+    @Test
+    void keepAliveIsRefusedAtACutOffMember_doesNotRenewTheLeaseLater() {
+        assertKeepAliveHasNoEffect(
+                follower -> begin(follower, RpcRequest.of(keepAlive()).withFailover(), Duration.ofHours(1)));
     }
 
     @ParameterizedTest
@@ -146,6 +147,21 @@ class AbandonedCallsTest {
         cluster.call(DeleteRangeRequest.newBuilder().setKey(bytes("l/holder")).build());
     }
 
+    /** Cuts off a follower for three of a lease's five seconds, and expects the lease to expire on time. */
+    private void assertKeepAliveHasNoEffect(Consumer<Host> sendKeepAlive) {
+        var follower = cluster.followers().getFirst();
+        cluster.call(LeaseGrantRequest.newBuilder().setID(1).setTTL(5).build());
+        cluster.call(put("leased").toBuilder().setLease(1).build());
+        forEachLink(follower, cluster.network::disconnect);
+
+        sendKeepAlive.accept(follower);
+        cluster.runFor(3);
+        forEachLink(follower, cluster.network::reconnect);
+        cluster.runFor(3);
+
+        assertEquals(0, count("leased"));
+    }
+
     private void assertOnlyWantedIsApplied(CompletableFuture<Message> wanted) {
         cluster.runFor(10);
         assertTrue(wanted.isDone() && !wanted.isCompletedExceptionally(), wanted::toString);
@@ -154,13 +170,13 @@ class AbandonedCallsTest {
 
     /** Lets a call reach the point at which it waits, and returns the action that gives it up. */
     private Runnable begin(Host host, Message request) {
+        return begin(host, RpcRequest.of(request), Duration.ofHours(1));
+    }
+
+    private Runnable begin(Host host, RpcRequest request, Duration timeout) {
         var server = Objects.requireNonNull(host.server());
         var cancelled = new CompletableFuture<Done>();
-        server.process()
-                .submit(
-                        "api",
-                        () -> server.call(
-                                RpcRequest.of(request), Duration.ofHours(1).toNanos(), cancelled));
+        server.process().submit("api", () -> server.call(request, timeout.toNanos(), cancelled));
         cluster.runFor(0.1);
         return () -> {
             server.process().submit("cancel", () -> cancelled.complete(Done.getInstance()));
@@ -179,6 +195,10 @@ class AbandonedCallsTest {
     private long count(String key) {
         var get = RpcRequest.of(RangeRequest.newBuilder().setKey(bytes(key)).build());
         return ((RangeResponse) cluster.callOnce(cluster.leader(), get)).getCount();
+    }
+
+    private static Message keepAlive() {
+        return LeaseKeepAliveRequest.newBuilder().setID(1).build();
     }
 
     private static Message lock() {
