@@ -40,7 +40,7 @@ final class WatchScenarios {
                 .pauses(50)
                 .watches(24)
                 .leases(0)
-                .schedulingDelay(60)
+                .schedulingDelay(24) // from 25 ms on, a leader may hand over because it is short of CPU time
                 .compactsEvery(100)
                 .durationSeconds(20)
                 .requires(event(CoverageEvent.PROGRESS_NOTIFIED), event(CoverageEvent.WATCH_READ_HISTORY));
