@@ -67,9 +67,16 @@ public final class PeerConnections {
         return known == null ? 0 : Math.clamp((clock.nanoTime() - known.lastNanos()) / 1_000_000, 0, Integer.MAX_VALUE);
     }
 
-    /** Returns for how long a peer has not heard this member, as of its last report, in nanoseconds. */
+    /**
+     * Returns for how long a peer has not heard this member, as of its last report, in nanoseconds. The time before the
+     * peer's first message does not count, because its first report may include the time for which this member was
+     * down.
+     */
     public long unheardNanos(long peer) {
-        return healthOf(peer).measured().getSilenceMillis() * 1_000_000L;
+        long reported = healthOf(peer).measured().getSilenceMillis() * 1_000_000L;
+        var known = byPeer.get(peer);
+        if (known == null || known.disconnects() > 0) return reported;
+        return Math.min(reported, clock.nanoTime() - known.firstNanos());
     }
 
     /** Returns for how long a follower has not heard its leader, or a leader any follower, in nanoseconds. */

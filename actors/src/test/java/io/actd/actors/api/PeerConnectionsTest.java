@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.member.ManualClock;
+import io.actd.protocol.peer.PeerProto.Health;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A peer counts as disconnected after more than two seconds without a message. */
@@ -39,6 +41,28 @@ class PeerConnectionsTest {
         assertTrue(connections.isConnected(2));
         assertEquals(0, connections.connectedNanos(2));
         assertEquals(1, connections.disconnects(2));
+    }
+
+    private void reportSilence(int seconds) {
+        var measured = Health.newBuilder().setSilenceMillis(seconds * 1000).build();
+        connections.recordHealth(2, new HealthReport(measured, Set.of()));
+    }
+
+    @Test
+    void peerReportsSilenceFromBeforeARestart_onlyTheTimeSinceItsFirstMessageCounts() {
+        receiveAt(10);
+        reportSilence(60);
+        assertEquals(0, connections.unheardNanos(2));
+        receiveAt(12);
+        reportSilence(62);
+        assertEquals(2 * SECOND, connections.unheardNanos(2));
+    }
+
+    @Test
+    void linkRecoversInOneDirection_theWholeReportedSilenceCounts() {
+        receiveAt(0, 10);
+        reportSilence(10);
+        assertEquals(10 * SECOND, connections.unheardNanos(2));
     }
 
     @Test
