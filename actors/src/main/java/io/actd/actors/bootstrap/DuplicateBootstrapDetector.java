@@ -46,11 +46,21 @@ public record DuplicateBootstrapDetector(
             return Evidence.NONE;
         }
         var other = ClusterDescription.of(response);
-        if (other.incarnation().id() == incarnation.id()) return Evidence.NONE;
+        if (isSameBootstrap(other)) return Evidence.NONE;
         if (other.id() != clusterId) return expected ? ifRecovered(other) : Evidence.NONE;
         return other.members().stream().anyMatch(member -> isPredecessor(member, other))
                 ? liveness(response)
                 : ifRecovered(other);
+    }
+
+    /**
+     * Returns whether the other cluster stems from the same bootstrap as this member's, which must have initial disks.
+     * The incarnations can still differ, because the members of a standby that is seeded again enter a new one at
+     * different times.
+     */
+    public boolean isSameBootstrap(ClusterDescription other) {
+        return other.incarnation().id() == incarnation.id()
+                || other.incarnation().initialDisks().equals(incarnation.initialDisks());
     }
 
     /**

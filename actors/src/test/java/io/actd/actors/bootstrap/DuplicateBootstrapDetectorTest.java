@@ -53,6 +53,13 @@ class DuplicateBootstrapDetectorTest {
         assertEquals(STALE_PEER, evidence());
     }
 
+    /** Each initial member has its own time for the bootstrap, and keeps it when a standby is seeded again. */
+    @Test
+    void anotherIncarnationOfTheSameBootstrap_provesNothing() {
+        other = new Incarnation(12, own.sinceMillis() - 1, own.initialDisks());
+        assertEquals(NONE, evidence());
+    }
+
     @Test
     void anotherClusterId_provesNothing() {
         otherClusterId = 8;

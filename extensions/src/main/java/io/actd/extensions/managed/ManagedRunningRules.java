@@ -59,7 +59,7 @@ final class ManagedRunningRules implements RunningRules {
         boolean same = other.id() == own.clusterId()
                 || ClusterDescription.idOf(ManagedMode.initialMembers(response.getFlags())) == own.clusterId();
         long since = other.incarnation().sinceMillis();
-        if (!same || other.incarnation().id() == own.incarnation().id()) return Evidence.NONE;
+        if (!same || own.isSameBootstrap(other)) return Evidence.NONE;
         if (since == 0 || since >= own.incarnation().sinceMillis()) {
             return DuplicateBootstrapDetector.ifRecovered(other);
         }
