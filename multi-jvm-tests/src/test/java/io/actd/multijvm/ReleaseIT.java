@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unpacks what the release build has left in {@code deploy/target/release}, and runs the README's commands from it. */
 @Tag("nightly")
+@Tag("isolated") // ReadmeIT uses the same ports
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReleaseIT {
     private static final Path RELEASE =
