@@ -16,6 +16,7 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
@@ -26,6 +27,7 @@ import io.actd.statemachine.snapshot.StoreDirectories;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -154,9 +156,9 @@ class CorruptStoreTest {
         return marker(key).repeat(100);
     }
 
-    /** Compression keeps the first occurrence of this text in a value as it is. */
+    /** Compression keeps the first occurrence of this text as it is, provided that it does not repeat the key. */
     private static String marker(String key) {
-        return "value of " + key + ";";
+        return "value of " + key.toUpperCase(Locale.ROOT) + ";";
     }
 
     private static void stop(TestCluster cluster, List<TestMember> members) {
@@ -201,6 +203,8 @@ class CorruptStoreTest {
     @Test
     void sameValueDamagedEverywhere_onlyItsReadsFail() throws Exception {
         try (var cluster = TestCluster.ofThree(dir)) {
+            cluster.awaitAll(
+                    "compression", member -> member.api().state().members().allows(Feature.COMPRESSED_VALUES));
             for (var key : List.of("lost", "kept")) ok(cluster.leader().put(key, large(key)));
             stop(cluster, cluster.all());
             for (var member : cluster.all()) member.flipBitIn(marker("lost"));
