@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.DuplexStream;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerUnderTest;
@@ -22,8 +23,6 @@ import io.actd.protocol.lock.LockGrpc;
 import io.actd.protocol.lock.LockRequest;
 import io.actd.testkit.TcpProxy;
 import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
@@ -55,19 +54,20 @@ class StandbyForwardingIT extends StandbyTestBase {
             var stayer = lockers.start(etcd.endpoint());
             lockers.start(actd.endpoint());
             lockers.awaitRounds();
-            try (var watch = old.watch()) {
+            fails("such as of \"lock/", () -> change(actd, Action.PROMOTE));
+            stayer.stop(); // etcd counts its waiting Lock calls as watch streams
+            lockers.start(actd.endpoint());
+            lockers.awaitRounds();
+            try (var watch = old.watch();
+                    var renewals = DuplexStream.open(old.channel(), LeaseGrpc.getLeaseKeepAliveMethod())) {
                 watch.createForAll(0);
-                var renewals = old.channel().newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
-                renewals.start(new ClientCall.Listener<>() {}, new Metadata());
-                renewals.sendMessage(LeaseKeepAliveRequest.getDefaultInstance());
+                renewals.send(LeaseKeepAliveRequest.getDefaultInstance());
+                renewals.await(0); // a stream counts only if it is open during the whole observation
                 var refusal = assertThrows(StatusRuntimeException.class, () -> change(actd, Action.PROMOTE));
-                renewals.cancel("the client has moved", null);
-                for (var seen : List.of("such as of \"lock/", "1 watch streams", "1 keep-alive streams")) {
+                for (var seen : List.of("1 watch streams", "1 keep-alive streams")) {
                     assertContains(seen, refusal.getMessage());
                 }
             }
-            stayer.stop();
-            lockers.start(actd.endpoint());
             lockers.awaitRounds();
             assertContains("No other client", change(actd, Action.PROMOTE));
             lockers.awaitRounds();
