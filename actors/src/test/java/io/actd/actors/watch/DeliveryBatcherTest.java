@@ -71,6 +71,9 @@ class DeliveryBatcherTest {
     @Test
     void shortageHasEnded_nothingIsDelayed() {
         causeShortage();
+        // The hub must have the last acknowledgement, or the following time would count as work.
+        other.requestProgress();
+        other.next();
         clock.advance(DeliveryBatcher.SHORTAGE_DURATION);
         for (int i = 0; i < 20; i++) allExpect(put());
     }
