@@ -118,17 +118,15 @@ class UpgradeTest {
      */
     @Test
     void featuresOfTheLastRelease_coverOnlyTheFieldsThatItKnows() {
-        var released = ServerVersion.parse("3.7.0+15.actd-0.5.0");
+        var released = ServerVersion.parse("3.7.0+18.actd-0.6.0");
         var allowed = InternalRaftRequest.getDescriptor().getFields().stream()
-                .filter(field -> field.getNumber() != InternalRaftRequest.NOSPACE_EXEMPT_FIELD_NUMBER
-                        || released.has(Feature.NOSPACE_EXEMPTION))
                 .filter(field -> field.getContainingOneof() == null
                         || released.has(Feature.of(InternalRaftRequest.CommandCase.forNumber(field.getNumber()))))
                 .map(field -> field.getNumber())
                 .sorted();
         assertEquals(
                 "[1, 3, 4, 5, 6, 7, 8, 9, 10, 11, 100, 200, 201, 202, 203, 204, 205,"
-                        + " 206, 207, 208, 209, 210, 211, 1000, 1011, 1012, 1013, "
+                        + " 206, 207, 208, 209, 210, 211, 212, 1000, 1011, 1012, 1013, "
                         + "1100, 1101, 1102, 1103, 1104, 1105, 1106, 1107, 1200, 1201,"
                         + " 1202, 1203, 1204, 1300, 1301, 1302, 9900]",
                 allowed.toList().toString());
