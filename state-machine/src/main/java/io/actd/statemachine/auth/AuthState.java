@@ -1,5 +1,6 @@
 package io.actd.statemachine.auth;
 
+import com.google.common.collect.MapMaker;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -16,6 +17,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.TreeMap;
@@ -34,10 +36,13 @@ public final class AuthState {
 
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
+    private static final int MAX_UNCACHED_ROLES = 8;
+    private static final UserRanges ROOT_RANGES = new UserRanges(List.of(KeyRanges.ALL));
+
     static final AuthState EMPTY = new AuthState(false, 1, emptyMap(), emptyMap(), 0);
 
     /**
-     * A role with the ranges that it may read and write (spec A-16). Ranges are not merged per user, which would need
+     * A role with the ranges that it may read and write (spec A-16). Ranges are not stored per user, which would need
      * memory for every combination of user and permission.
      */
     private static final class RolePermissions {
@@ -92,6 +97,12 @@ public final class AuthState {
     private final TreeMap<String, User> users;
     private final TreeMap<String, RolePermissions> roles;
     private final long heapBytes;
+
+    // By user. The values are weak: they serve a series of checks, such as those of a txn, and retain no heap.
+    private final Map<String, UserRanges> readRanges =
+            new MapMaker().weakValues().makeMap();
+    private final Map<String, UserRanges> writeRanges =
+            new MapMaker().weakValues().makeMap();
 
     private AuthState(
             boolean enabled,
@@ -202,9 +213,7 @@ public final class AuthState {
         if (Long.compareUnsigned(caller.authRevision(), revision) < 0) return EtcdError.AUTH_OLD_REVISION; // spec A-24
         var user = user(caller.user());
         if (user == null) return EtcdError.PERMISSION_DENIED;
-        return isRoot(user) || KeyRanges.cover(ranges(user, access), range.key(), range.end())
-                ? null
-                : EtcdError.PERMISSION_DENIED;
+        return ranges(caller.user(), user, access).cover(range.key(), range.end()) ? null : EtcdError.PERMISSION_DENIED;
     }
 
     /**
@@ -213,11 +222,18 @@ public final class AuthState {
      */
     @Nullable
     ByteString endOfPermission(String user, Permission.Type access, ByteString key) {
-        var end = KeyRanges.furthestEnd(ranges(requireUser(user), access), key.toByteArray());
+        var end = ranges(user, requireUser(user), access).furthestEnd(key.toByteArray());
         return end == null ? null : ByteString.copyFrom(end);
     }
 
-    private List<KeyRanges> ranges(User user, Permission.Type access) {
+    private UserRanges ranges(String name, User user, Permission.Type access) {
+        if (user.getRolesCount() <= MAX_UNCACHED_ROLES) return collectRanges(user, access);
+        var cached = access == Permission.Type.READ ? readRanges : writeRanges;
+        return cached.computeIfAbsent(name, absent -> collectRanges(user, access));
+    }
+
+    private UserRanges collectRanges(User user, Permission.Type access) {
+        if (isRoot(user)) return ROOT_RANGES;
         var ranges = new ArrayList<KeyRanges>(user.getRolesCount());
         for (var name : user.getRolesList()) {
             var permissions = find(roles, name);
@@ -225,7 +241,7 @@ public final class AuthState {
                 ranges.add(access == Permission.Type.READ ? permissions.read() : permissions.write());
             }
         }
-        return ranges;
+        return new UserRanges(ranges);
     }
 
     /** Returns the current users and roles of a state. */

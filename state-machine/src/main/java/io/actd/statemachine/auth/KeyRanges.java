@@ -17,6 +17,8 @@ record KeyRanges(List<Interval> intervals) {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
     private static final Comparator<Interval> BY_START = Comparator.comparing(Interval::start, Arrays::compareUnsigned);
 
+    static final KeyRanges ALL = new KeyRanges(List.of(new Interval(new byte[0], null)));
+
     /** {@code end} is exclusive, and null for no upper bound. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Interval(byte[] start, byte @Nullable [] end) {}
@@ -26,6 +28,16 @@ record KeyRanges(List<Interval> intervals) {
         for (var one : permissions) {
             given.add(new Interval(one.getKey().toByteArray(), end(one.getKey(), one.getRangeEnd())));
         }
+        return merge(given);
+    }
+
+    static KeyRanges union(List<KeyRanges> all) {
+        var given = new ArrayList<Interval>();
+        for (var ranges : all) given.addAll(ranges.intervals);
+        return merge(given);
+    }
+
+    private static KeyRanges merge(List<Interval> given) {
         given.sort(BY_START);
         var merged = new ArrayList<Interval>();
         for (var next : given) {
@@ -37,22 +49,6 @@ record KeyRanges(List<Interval> intervals) {
             }
         }
         return new KeyRanges(List.copyOf(merged));
-    }
-
-    /**
-     * True if these together cover every key of the range, and {@code key} itself even if the range is empty (spec
-     * A-16).
-     */
-    static boolean cover(List<KeyRanges> all, ByteString key, ByteString rangeEnd) {
-        var uncovered = key.toByteArray();
-        var end = rangeEnd.isEmpty() ? uncovered : end(key, rangeEnd);
-        while (true) {
-            var reached = furthestEnd(all, uncovered);
-            if (reached == null) return true;
-            if (reaches(uncovered, reached)) return false;
-            if (reaches(reached, end)) return true;
-            uncovered = reached;
-        }
     }
 
     /**
@@ -77,12 +73,12 @@ record KeyRanges(List<Interval> intervals) {
     }
 
     /** Returns the exclusive end of a range as in spec K-1 to K-3. For a single key, that is its successor. */
-    private static byte @Nullable [] end(ByteString key, ByteString rangeEnd) {
+    static byte @Nullable [] end(ByteString key, ByteString rangeEnd) {
         if (rangeEnd.equals(OPEN_END)) return null;
         return (rangeEnd.isEmpty() ? key.concat(OPEN_END) : rangeEnd).toByteArray();
     }
 
-    private static boolean reaches(byte @Nullable [] end, byte @Nullable [] other) {
+    static boolean reaches(byte @Nullable [] end, byte @Nullable [] other) {
         return end == null || (other != null && Arrays.compareUnsigned(end, other) >= 0);
     }
 }

@@ -14,6 +14,7 @@ import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -44,10 +45,15 @@ public record Put(PutRequest request, PutOptions options) implements Command {
 
     @Override
     public void authorize(Permissions caller, State state) {
+        authorize(caller, state, lease -> true);
+    }
+
+    /** Checks the keys of the put's lease only if {@code isUnchecked} accepts its ID. */
+    void authorize(Permissions caller, State state, LongPredicate isUnchecked) {
         var key = KeyRange.of(withFinalKey(state).getKey(), ByteString.EMPTY);
         caller.requireWrite(key);
         long lease = options.getTtlSeconds() > 0 ? options.getLeaseId() : request.getLease();
-        if (lease != 0) caller.requireLeaseWrite(lease);
+        if (lease != 0 && isUnchecked.test(lease)) caller.requireLeaseWrite(lease);
         if (request.getPrevKv()) caller.requireRead(key);
     }
 

@@ -15,7 +15,9 @@ import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -78,12 +80,22 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
     /** Checks all compares, and the operations of both branches. */
     @Override
     public void authorize(Permissions caller, State state) {
-        var txn = withFinalKeys(state.store().revision() + 1);
-        for (var compare : txn.getCompareList()) {
+        var named = options.toBuilder().clearSequential().build();
+        new Txn(withFinalKeys(state.store().revision() + 1), named).authorize(caller, state, new HashSet<>());
+    }
+
+    /** Checks each lease once, because that may take a step for each of the caller's permissions. */
+    private void authorize(Permissions caller, State state, Set<Long> checkedLeases) {
+        for (var compare : request.getCompareList()) {
             caller.requireRead(KeyRange.of(compare.getKey(), compare.getRangeEnd()));
         }
-        var named = options.toBuilder().clearSequential().build();
-        for (var op : bothBranches(txn)) operation(op, named).authorize(caller, state);
+        for (var op : bothBranches(request)) {
+            switch (operation(op, options)) {
+                case Txn nested -> nested.authorize(caller, state, checkedLeases);
+                case Put put -> put.authorize(caller, state, checkedLeases::add);
+                case Operation other -> other.authorize(caller, state);
+            }
+        }
     }
 
     private static Operation operation(RequestOp op, PutOptions options) {

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
 import io.actd.statemachine.StateMachineFixture;
+import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.operation.AuthInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +80,17 @@ class AuthChecksTest {
     void leaseWithManyKeys_onlyOneOfEachPermittedRangeIsChecked() {
         caller.requireLeaseWrite(LEASE);
         assertTrue(checks < 20, () -> checks + " checks");
+    }
+
+    @Test
+    void txnWithManyPutsOfOneLease_checksTheLeaseOnce() {
+        var txn = TxnRequest.newBuilder();
+        for (int i = 0; i < 100; i++) {
+            var put = txn.addSuccessBuilder().getRequestTxnBuilder().addFailureBuilder();
+            put.getRequestPutBuilder().setKey(copyFromUtf8("b" + i)).setLease(LEASE);
+        }
+        new Txn(txn.build()).authorize(caller, machine.state().current());
+        assertTrue(checks > 100 && checks < 120, () -> checks + " checks");
     }
 
     @ParameterizedTest

@@ -69,7 +69,10 @@ class KeyRangesTest {
             var roles = List.of(
                     KeyRanges.of(permissions.subList(0, split)),
                     KeyRanges.of(permissions.subList(split, permissions.size())));
-            assertEquals(all, KeyRanges.cover(roles, key, end), () -> key + " to " + end + ": " + permissions);
+            var user = new UserRanges(roles);
+            for (int check = 0; check < 10; check++) { // before and after the roles are merged
+                assertEquals(all, user.cover(key, end), () -> key + " to " + end + ": " + permissions);
+            }
         }
     }
 
