@@ -40,15 +40,19 @@ public final class SequentialKeys {
     /** Returns the puts of a branch in the order of their positions. Changing one changes the branch. */
     public static List<PutRequest.Builder> puts(List<RequestOp.Builder> branch) {
         var puts = new ArrayList<PutRequest.Builder>();
+        addPuts(branch, puts);
+        return puts;
+    }
+
+    private static void addPuts(List<RequestOp.Builder> branch, List<PutRequest.Builder> puts) {
         for (var op : branch) {
             if (op.hasRequestPut()) {
                 puts.add(op.getRequestPutBuilder());
             } else if (op.hasRequestTxn()) {
-                puts.addAll(puts(op.getRequestTxnBuilder().getSuccessBuilderList()));
-                puts.addAll(puts(op.getRequestTxnBuilder().getFailureBuilderList()));
+                addPuts(op.getRequestTxnBuilder().getSuccessBuilderList(), puts);
+                addPuts(op.getRequestTxnBuilder().getFailureBuilderList(), puts);
             }
         }
-        return puts;
     }
 
     private static PutRequest.Builder append(PutRequest.Builder put, String suffix) {

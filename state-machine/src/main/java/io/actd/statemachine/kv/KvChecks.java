@@ -1,6 +1,5 @@
 package io.actd.statemachine.kv;
 
-import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.PutOptions;
@@ -10,8 +9,6 @@ import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.operation.Writes;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 
 /**
@@ -72,16 +69,14 @@ final class KvChecks {
      * of these; the rest would have no previous key-value (spec TX-5).
      */
     private static void checkDeletedEarlier(List<RequestOp> ops) {
-        var deleted = new ArrayList<KeyRange>();
-        var putSince = new HashSet<ByteString>();
+        var changes = new KeyChanges();
         for (var op : ops) {
             var key = op.getRequestPut().getKey();
             if (op.hasRequestDeleteRange()) {
                 var delete = op.getRequestDeleteRange();
-                deleted.add(KeyRange.of(delete.getKey(), delete.getRangeEnd()));
-                putSince.removeIf(deleted.getLast()::contains);
-            } else if (op.hasRequestPut() && putSince.add(key) && needsPrevious(op.getRequestPut())) {
-                EtcdError.KEY_NOT_FOUND.throwIf(deleted.stream().anyMatch(range -> range.contains(key)));
+                changes.delete(KeyRange.of(delete.getKey(), delete.getRangeEnd()));
+            } else if (op.hasRequestPut() && changes.put(key) && needsPrevious(op.getRequestPut())) {
+                EtcdError.KEY_NOT_FOUND.throwIf(changes.deletes(key));
             }
         }
     }

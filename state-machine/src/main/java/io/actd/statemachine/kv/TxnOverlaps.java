@@ -1,26 +1,17 @@
 package io.actd.statemachine.kv;
 
-import com.google.common.collect.Iterables;
-import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RequestOp;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
- * Detects two changes of one key in one branch of a txn (spec TX-4), to the extent that etcd does (spec TX-5).
+ * Detects two changes of one key in one branch of a txn (spec TX-4), to the extent that etcd does (spec TX-5). The two
+ * branches of a nested txn are mutually exclusive, so they may change the same key.
  *
- * <p>An instance represents one list of operations: the keys it puts and the ranges it deletes, including those of
- * nested txns. The two branches of a nested txn are mutually exclusive, so they may put the same key.
+ * <p>It runs before the caller is authorized, and needs O(n log n) lookups for n operations at any nesting.
  */
 final class TxnOverlaps {
-    private final Set<ByteString> puts = new HashSet<>();
-    private final Set<ByteString> deletedKeys = new HashSet<>();
-    private final List<KeyRange> deletedRanges = new ArrayList<>();
-
     private TxnOverlaps() {}
 
     /** Rejects the operations if one of them changes what another one puts. */
@@ -32,51 +23,26 @@ final class TxnOverlaps {
      * Collects the list's deletes first, then its nested txns in order, then its puts. Each is checked against all
      * earlier ones.
      */
-    private static TxnOverlaps collect(List<RequestOp> ops) {
-        var all = new TxnOverlaps();
+    private static KeyChanges collect(List<RequestOp> ops) {
+        var all = new KeyChanges();
         for (RequestOp op : ops) {
-            if (op.hasRequestDeleteRange()) {
-                var delete = op.getRequestDeleteRange();
-                all.delete(KeyRange.of(delete.getKey(), delete.getRangeEnd()));
-            }
+            if (!op.hasRequestDeleteRange()) continue;
+            var delete = op.getRequestDeleteRange();
+            var range = KeyRange.of(delete.getKey(), delete.getRangeEnd());
+            if (!range.isOpen()) all.delete(range); // etcd does not see open-ended deletes here (spec TX-5)
         }
         for (RequestOp op : ops) {
-            if (op.hasRequestTxn()) {
-                all.nested(
-                        collect(op.getRequestTxn().getSuccessList()),
-                        collect(op.getRequestTxn().getFailureList()));
-            }
+            if (!op.hasRequestTxn()) continue;
+            var txn = op.getRequestTxn();
+            var nested = collect(txn.getSuccessList()).union(collect(txn.getFailureList()));
+            EtcdError.DUPLICATE_KEY.throwIf(all.changesPutOf(nested));
+            all = all.union(nested);
         }
         for (RequestOp op : ops) {
-            if (op.hasRequestPut()) all.put(op.getRequestPut().getKey());
+            if (!op.hasRequestPut()) continue;
+            var key = op.getRequestPut().getKey();
+            EtcdError.DUPLICATE_KEY.throwIf(!all.put(key) || all.deletes(key));
         }
         return all;
-    }
-
-    private void delete(KeyRange range) {
-        if (range.isSingle()) {
-            deletedKeys.add(range.key());
-        } else if (!range.isOpen()) { // etcd does not see open-ended deletes here (spec TX-5)
-            deletedRanges.add(range);
-        }
-    }
-
-    private void put(ByteString key) {
-        EtcdError.DUPLICATE_KEY.throwIf(!puts.add(key) || isDeleted(key));
-    }
-
-    private void nested(TxnOverlaps success, TxnOverlaps failure) {
-        for (ByteString key : success.puts) put(key);
-        for (ByteString key : failure.puts) {
-            if (!success.puts.contains(key)) put(key);
-        }
-        deletedKeys.addAll(success.deletedKeys);
-        deletedKeys.addAll(failure.deletedKeys);
-        deletedRanges.addAll(success.deletedRanges);
-        deletedRanges.addAll(failure.deletedRanges);
-    }
-
-    private boolean isDeleted(ByteString key) {
-        return deletedKeys.contains(key) || Iterables.any(deletedRanges, range -> range.contains(key));
     }
 }

@@ -34,9 +34,16 @@ record TxnPath(boolean succeeded, List<RequestOp> ops, List<TxnPath> nested) {
     List<RequestOp> leaves() {
         if (nested.isEmpty()) return ops;
         var leaves = new ArrayList<RequestOp>();
-        var paths = nested.iterator();
-        for (var op : ops) leaves.addAll(op.hasRequestTxn() ? paths.next().leaves() : List.of(op));
+        addLeavesTo(leaves);
         return leaves;
+    }
+
+    private void addLeavesTo(List<RequestOp> leaves) {
+        var paths = nested.iterator();
+        for (var op : ops) {
+            if (op.hasRequestTxn()) paths.next().addLeavesTo(leaves);
+            else leaves.add(op);
+        }
     }
 
     /**
