@@ -9,23 +9,24 @@ import io.actd.protocol.api.InternalRaftRequest;
  * <p>Each constant is one level of the cluster's {@link ServerVersion}. Add new constants at the end, and never change
  * a level, because peers and logs identify features by it. When every member supports a feature, the leader raises the
  * cluster version through the log. From that entry on, {@code ClusterTable.allows} is permanently true on all members.
+ *
+ * <p>A feature that changes the effect of an entry stays for good, because a log of any release must be applied as that
+ * release did. Any other one is deleted once all supported peers have it, so the levels have gaps.
  */
 public enum Feature {
     /** What etcd has too, which every member supports. */
     ETCD(0, ""),
     /**
-     * The first set of additions to etcd. Entries carry times, the minimum TTL and the learner limit, a lease records
-     * its grant, and an added member is bound to its first disk. Earlier entries, including those of a WAL that etcd
-     * wrote, are applied as etcd does. This build refuses a store with one of the levels 1 to 12, which no supported
-     * release has. The text {@code 0.2.0} is part of the stored cluster version, so it must not change.
+     * Entries carry the minimum TTL and the learner limit, and an added member is bound to its first disk. Earlier
+     * entries, including those of a WAL that etcd wrote, are applied as etcd does.
      */
-    EXTENSIONS(13, "0.2.0"),
-
-    /**
-     * Followers commit the entries that the leader has announced (ADR 27). Every supported release has this, so nothing
-     * asks for it.
-     */
-    FOLLOWER_COMMIT(14, "0.5.0"),
+    LIMITS_IN_LOG(5, "0.1.0"),
+    /** Entries carry times and request IDs, a lease records its grant, and the commands of the extensions exist. */
+    EXTENSIONS(7, "0.1.0"),
+    /** The results of writes are kept for longer, so that request IDs are accepted after a clock was set back. */
+    CLOCK_CORRECTIONS(8, "0.2.0"),
+    /** The history, the leases and the request IDs of a tenant are limited. */
+    TENANT_QUOTAS(10, "0.2.0"),
 
     /** A cluster can be the standby of another one. */
     STANDBY(15, "0.5.0"),

@@ -18,8 +18,8 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     /** The release of actd. */
     public static final String ACTD = "0.6.0";
 
-    /** The oldest release of actd that can be upgraded to this build. */
-    public static final String OLDEST_ACTD = "0.5.0";
+    /** The version of the last release. No older one can run in a cluster with this build. */
+    public static final ServerVersion OLDEST_PEER = new ServerVersion(3, 7, 18, "0.6.0");
 
     /** The cluster version until the versions of all members are known (spec MT-17). */
     public static final ServerVersion LOWEST = new ServerVersion(3, 0);
@@ -63,9 +63,9 @@ public record ServerVersion(int major, int minor, int level, String release) imp
         return level >= feature.level();
     }
 
-    /** Returns whether no store or log of {@link #OLDEST_ACTD} or later can have this version. */
-    public boolean isObsolete() {
-        return level > 0 && !has(Feature.EXTENSIONS);
+    /** Returns whether this is the version of a release of actd before {@link #OLDEST_PEER}. */
+    public boolean isOutdated() {
+        return level > 0 && level < OLDEST_PEER.level;
     }
 
     @Override

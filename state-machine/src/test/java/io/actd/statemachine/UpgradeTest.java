@@ -1,5 +1,8 @@
 package io.actd.statemachine;
 
+import io.actd.protocol.api.RequestHeader;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static io.actd.statemachine.StateMachineFixture.command;
 import static io.actd.statemachine.StateMachineFixture.grantCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -103,13 +106,20 @@ class UpgradeTest {
         assertNotEquals("3.7.0", String.valueOf(machine.state().members().version()));
     }
 
-    @Test
-    void clusterVersionBeforeTheFirstRelease_stopsTheMember() {
-        var machine = machine(2, 1, ServerVersion.CURRENT);
-        var failure = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+12.actd-0.2.0"));
-        assertEquals(
-                "the cluster version 3.7.0+12.actd-0.2.0 is older than actd 0.5.0, and is not supported",
-                failure.getMessage());
+    @ParameterizedTest
+    @CsvSource({"3.7.0+5.actd-0.1.0, false", "3.7.0+7.actd-0.1.0, true", "3.7.0+12.actd-0.2.0, true"})
+    void logOfAnEarlierRelease_isAppliedAsThatReleaseDid(String version, boolean recordsGrant) {
+        var machine = machine(9, 1, ServerVersion.CURRENT);
+        raise(machine, version);
+        machine.apply(grantCommand(1, 5).setHeader(RequestHeader.newBuilder().setID(77)));
+        machine.change(learner(4, 2));
+        machine.change(learner(5, 2));
+        machine.crash();
+
+        var lease = machine.state().leases().all().getFirst();
+        assertEquals(5, lease.ttlSeconds());
+        assertEquals(recordsGrant, lease.grantId() != 0);
+        assertEquals(2, machine.state().membership().learners().size());
     }
 
     /**
@@ -118,7 +128,7 @@ class UpgradeTest {
      */
     @Test
     void featuresOfTheLastRelease_coverOnlyTheFieldsThatItKnows() {
-        var released = ServerVersion.parse("3.7.0+18.actd-0.6.0");
+        var released = ServerVersion.OLDEST_PEER;
         var allowed = InternalRaftRequest.getDescriptor().getFields().stream()
                 .filter(field -> field.getContainingOneof() == null
                         || released.has(Feature.of(InternalRaftRequest.CommandCase.forNumber(field.getNumber()))))

@@ -4,7 +4,6 @@ import io.actd.actors.api.MemberChange;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.supervision.AbstractTimerBehavior;
-import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -201,7 +200,7 @@ public final class AttributePublisher extends AbstractTimerBehavior<AttributePub
         if (current == null && known.contains(null) && ticks < VERSION_WAIT_TICKS) return;
         // Members that have bootstrapped in this mode support it, even if one fails before it says so.
         if (current == null && config.reconfiguration().autoJoin()) {
-            known.replaceAll(version -> version == null ? ServerVersion.of(Feature.EXTENSIONS) : version);
+            known.replaceAll(version -> version == null ? ServerVersion.OLDEST_PEER : version);
         }
         var decided = ClusterVersionPolicy.of(current, known);
         if (decided != null) setVersion(decided, current == null);

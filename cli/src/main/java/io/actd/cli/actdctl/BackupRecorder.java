@@ -195,7 +195,8 @@ final class BackupRecorder {
             if (reader != null) {
                 clusterId = reader.clusterId();
                 lastMillis = reader.millis();
-                var page = Objects.requireNonNull(reader.lastLogPage());
+                var page = reader.lastLogPage();
+                if (page == null) return; // a series of watch events cannot be continued with a log
                 entries = new LogFetcher(page, reader.lastEntry(), reader.revision());
             }
         }

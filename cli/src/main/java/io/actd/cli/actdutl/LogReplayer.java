@@ -1,5 +1,7 @@
 package io.actd.cli.actdutl;
 
+import java.util.function.Consumer;
+import io.actd.cli.common.PointInTime;
 import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.backup.SavedSnapshot;
@@ -39,6 +41,7 @@ final class LogReplayer implements AutoCloseable {
     /** Null if the series has only snapshots. */
     private final @Nullable SeriesReader changes;
 
+    private final EventConverter events;
     private ReadLogResponse page = ReadLogResponse.getDefaultInstance();
 
     /** @param store has the records of the snapshot, and is closed by the caller */
@@ -48,6 +51,7 @@ final class LogReplayer implements AutoCloseable {
         this.machine = open(backend);
         this.state = machine.view();
         this.changes = series.changes().isEmpty() ? null : series.changesAfter(snapshot);
+        this.events = new EventConverter(state);
     }
 
     /** Loads the state machine of a member with all extensions. */
@@ -60,16 +64,29 @@ final class LogReplayer implements AutoCloseable {
     }
 
     /** Returns the changes up to a restore point. */
-    static Restorer.ChangeSource upTo(RestorePoint target) {
+    static Restorer.ChangeSource upTo(RestorePoint target, Consumer<String> warnings) {
         return (store, revision) -> {
             if (target.isSnapshot()) return revision;
 
             try (var replayer = new LogReplayer(target.series(), target.snapshot(), store)) {
                 replayer.replayTo(target);
+                if (replayer.events.wasUsed()) {
+                    replayer.finishEvents();
+                    warnings.accept("this backup has only the changes of keys. Users, roles and quotas are those of "
+                            + PointInTime.text(target.snapshot().time()));
+                }
                 replayer.state.store().space().defragment(true, nanos -> {});
                 return replayer.state.appliedRevision();
             }
         };
+    }
+
+    private void finishEvents() {
+        var last = events.finish();
+        while (state.appliedIndex() < AppliedLog.lastIndex(last)) {
+            machine.apply(AppliedLog.entry(last, state.appliedIndex() + 1));
+        }
+        flush(machine);
     }
 
     StateView state() {
@@ -135,7 +152,7 @@ final class LogReplayer implements AutoCloseable {
             boolean isLater = !target.includes(changes.millis());
             if (isLater && changes.isUpToDate() && state.appliedRevision() >= target.revision()) return false;
             if (readRecord(millis -> true)) continue;
-            if (isLater && page.getAppliedRevision() == 0) {
+            if (isLater && !events.wasUsed() && page.getAppliedRevision() == 0) {
                 throw CommandException.error("the backup was interrupted, and has not caught up with that time");
             }
             return false;
@@ -165,7 +182,8 @@ final class LogReplayer implements AutoCloseable {
     /** Returns false if the next record was saved at a time that is not accepted, or if there is none. */
     private boolean readRecord(LongPredicate accepted) throws IOException {
         if (changes == null || !changes.next() || !accepted.test(changes.millis())) return false;
-        if (changes.message() instanceof ReadLogResponse saved) page = saved;
+        var saved = changes.lastLogPage();
+        page = saved != null ? saved : events.toPage(Objects.requireNonNull(changes.message()), changes.millis());
         SeriesReader.requireNoGap(state.appliedIndex(), page);
         return true;
     }

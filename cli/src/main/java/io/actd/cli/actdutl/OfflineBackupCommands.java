@@ -82,7 +82,7 @@ public final class OfflineBackupCommands extends CommandGroup {
                     backup.toString(),
                     target.series().fetch(target.snapshot()),
                     true,
-                    LogReplayer.upTo(target),
+                    LogReplayer.upTo(target, this::printWarning),
                     this::printWarning));
         }
     }

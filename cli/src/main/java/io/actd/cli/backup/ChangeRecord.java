@@ -1,10 +1,11 @@
 package io.actd.cli.backup;
 
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.WatchResponse;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.persistence.backend.Compressor;
-import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.extension.ReadLogResponse;
 import java.nio.ByteBuffer;
@@ -26,7 +27,9 @@ public record ChangeRecord(long millis, Message message) {
 
     static byte type(Message message) {
         return switch (message) {
+            case WatchResponse events -> 1;
             case HashKVResponse hash -> 2;
+            case LeaseTimeToLiveResponse lease -> 3;
             case ReadLogResponse page -> 4;
             default -> throw new IllegalArgumentException("unsupported message type: " + message.getClass());
         };
@@ -34,10 +37,9 @@ public record ChangeRecord(long millis, Message message) {
 
     static Message parse(byte type, byte[] message) throws InvalidProtocolBufferException {
         return switch (type) {
-            case 1, 3 ->
-                throw new InvalidProtocolBufferException(
-                        "the backup is older than actd " + ServerVersion.OLDEST_ACTD + ", and is not supported");
+            case 1 -> WatchResponse.parseFrom(message);
             case 2 -> HashKVResponse.parseFrom(message);
+            case 3 -> LeaseTimeToLiveResponse.parseFrom(message);
             case 4 -> requireValidIds(ReadLogResponse.parseFrom(message));
             case COMPRESSED_PAGE -> requireValidIds(ReadLogResponse.parseFrom(decompress(message)));
             default ->

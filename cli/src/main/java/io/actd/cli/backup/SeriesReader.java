@@ -1,5 +1,6 @@
 package io.actd.cli.backup;
 
+import io.actd.protocol.api.WatchResponse;
 import com.google.protobuf.Message;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.protocol.extension.ReadLogResponse;
@@ -47,6 +48,7 @@ public final class SeriesReader implements AutoCloseable {
                 record = next;
                 recordsOfFile++;
                 if (next.message() instanceof ReadLogResponse page) onPage(page);
+                if (next.message() instanceof WatchResponse events) onEvents(events);
                 return true;
             }
             if (nextFile == files.size()) return false;
@@ -69,6 +71,14 @@ public final class SeriesReader implements AutoCloseable {
         clusterId = page.getHeader().getClusterId();
         lastLogPage = page;
         if (page.getEntriesCount() > 0) lastEntry = page.getEntriesList().getLast();
+    }
+
+    /** The last revision of a fragment continues in the next response. */
+    private void onEvents(WatchResponse response) {
+        clusterId = response.getHeader().getClusterId();
+        if (response.getEventsCount() == 0) return;
+        long last = response.getEventsList().getLast().getKv().getModRevision();
+        revision = Math.max(revision, response.getFragment() ? last - 1 : last);
     }
 
     /** Throws if log entries are missing between this index and the page. */

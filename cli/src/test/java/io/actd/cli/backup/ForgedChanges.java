@@ -7,6 +7,7 @@ import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.raft.Payload;
 import io.actd.statemachine.CommandPayload;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
@@ -25,6 +26,17 @@ public final class ForgedChanges {
                 backup,
                 message ->
                         message instanceof HashKVResponse hash && hash.getHashRevision() < revision ? null : message);
+    }
+
+    /** Replaces the records of a backup that has one change file. */
+    public static void replaceAll(Path backup, Message... messages) throws IOException {
+        var series = new BackupDirectory(backup).series().getFirst();
+        var file = series.changes().getFirst();
+        Files.delete(file.path());
+        try (var forged = BackupDirectory.createChangeFile(series, file.time(), file.firstRevision())) {
+            for (var message : messages) forged.append(new ChangeRecord(System.currentTimeMillis(), message));
+            forged.finish(0);
+        }
     }
 
     /** Removes the pages of the log that contain a text. */

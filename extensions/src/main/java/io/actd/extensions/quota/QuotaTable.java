@@ -112,7 +112,7 @@ public final class QuotaTable implements Table, WriteListener {
 
     /** Returns whether a command can be that of a tenant. The commands in a log that etcd has written never are. */
     boolean hasTenants() {
-        return size > 0 && cluster.allows(Feature.EXTENSIONS);
+        return size > 0 && cluster.allows(Feature.TENANT_QUOTAS);
     }
 
     /** Returns whether any role has a quota. */
@@ -131,7 +131,7 @@ public final class QuotaTable implements Table, WriteListener {
      */
     public @Nullable QuotaDefaults defaults() {
         int quotas = size;
-        return quotas > 0 && cluster.allows(Feature.EXTENSIONS) ? capacity.defaults(store, quotas) : null;
+        return quotas > 0 && cluster.allows(Feature.TENANT_QUOTAS) ? capacity.defaults(store, quotas) : null;
     }
 
     /** Returns the user as a tenant, or null if the user is none or authentication is disabled. */

@@ -1,5 +1,6 @@
 package io.actd.extensions.requestid;
 
+import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.extensions.Extension;
 import io.actd.extensions.MemberSetup;
 import io.actd.grpc.metrics.MetricRegistry;
@@ -29,7 +30,7 @@ public final class RequestIdExtension implements Extension, StateExtension {
 
     @Override
     public Table load(Source source) {
-        return RequestTable.load(source.backend());
+        return RequestTable.load(source.backend(), ClusterTable.of(source.state())::allows);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.actd.extensions.requestid;
 
+import java.util.function.Predicate;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
@@ -85,6 +86,7 @@ public final class RequestTable implements Table {
             Comparator.comparingLong(Owner::user).thenComparingLong(Owner::hour);
 
     private final BufferedBackend backend;
+    private final Predicate<Feature> allows;
     private final NavigableMap<Owner, Partition> partitions = new TreeMap<>(OWNERS);
     private final TreeSet<Partition> byAge =
             new TreeSet<>(Comparator.comparingLong(Partition::oldest).thenComparing(Partition::owner, OWNERS));
@@ -106,16 +108,18 @@ public final class RequestTable implements Table {
     /** Counts the IDs that were too old, in the future or reused since the store was loaded. */
     final LongAdder rejections = new LongAdder();
 
-    private RequestTable(BufferedBackend backend) {
+    private RequestTable(BufferedBackend backend, Predicate<Feature> allows) {
         this.backend = backend;
+        this.allows = allows;
     }
 
     public static RequestTable of(State state) {
         return state.table(RequestTable.class);
     }
 
-    static RequestTable load(BufferedBackend backend) {
-        var table = new RequestTable(backend);
+    /** @param allows tells which features the cluster has at the entry that is being applied */
+    static RequestTable load(BufferedBackend backend, Predicate<Feature> allows) {
+        var table = new RequestTable(backend, allows);
         try (var records = backend.scan(RequestIdExtension.BUCKET, key(STATE), key(RESULT))) {
             while (records.next()) table.load(ByteBuffer.wrap(records.key()), ByteBuffer.wrap(records.value()));
         }
@@ -149,15 +153,16 @@ public final class RequestTable implements Table {
         if (key.time() < validFrom || skipEvicted(key.user(), key.time()) > key.time()) {
             return EtcdError.REQUEST_ID_TOO_OLD;
         }
+        boolean corrects = allows.test(Feature.CLOCK_CORRECTIONS);
         var partition = partitions.get(key.owner());
         boolean filling = sizeBytes > MAX_BYTES - MAX_PARTITION_BYTES / 2
                 || (partition != null
                         && partition.bytes() > Math.min(MAX_PARTITION_BYTES, maxUserBytes) / 2
-                        && partition.oldest() >= validFrom);
+                        && (!corrects || partition.oldest() >= validFrom));
         // A member with a slow clock accepts the IDs that the others accept.
         long clock = partition == null ? commandMillis : Math.max(commandMillis, partition.clock());
         if (key.time() - clock <= (filling ? MAX_AHEAD_WHEN_FILLING_MILLIS : MAX_AHEAD_MILLIS)) return null;
-        return key.time() <= usableMillis(key.user(), commandMillis) ? null : EtcdError.REQUEST_ID_IN_FUTURE;
+        return corrects && key.time() <= usableMillis(key.user(), commandMillis) ? null : EtcdError.REQUEST_ID_IN_FUTURE;
     }
 
     /** Returns whether results that may still be asked for take half of what the user may keep. */
@@ -201,7 +206,7 @@ public final class RequestTable implements Table {
 
         if (maxUserBytes < sizeBytes) limitUser(key.user(), maxUserBytes, recordKey.length + result.length);
         observe(commandMillis);
-        boolean hasRoom = sizeBytes <= MAX_BYTES / 2;
+        boolean hasRoom = sizeBytes <= MAX_BYTES / 2 && allows.test(Feature.CLOCK_CORRECTIONS);
         long expiredBefore = settledMillis - (hasRoom ? RETENTION_WITH_ROOM_MILLIS : RETENTION_MILLIS);
         if (byAge.first().oldest() < expiredBefore) shrink(byAge.first(), expiredBefore);
         while (sizeBytes > MAX_BYTES) {

@@ -28,7 +28,7 @@ class RequestTableTest {
     private static final long HOUR = 60 * MINUTE;
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
-    private final RequestTable table = RequestTable.load(newBackend());
+    private final RequestTable table = RequestTable.load(newBackend(), feature -> true);
 
     private static BufferedBackend newBackend() {
         return new BufferedBackend(new MemoryBackend(), new Failpoints());
@@ -100,7 +100,7 @@ class RequestTableTest {
     void randomClocksAndRestarts_neverAcceptAnIdTwiceAndAgreeWithARunningMember() {
         var random = new SplittableRandom(1);
         var backend = newBackend();
-        var restarted = RequestTable.load(backend);
+        var restarted = RequestTable.load(backend, feature -> true);
         var added = new ArrayList<Key>();
         long now = NOW;
         for (int i = 0; i < 5_000; i++) {
@@ -114,7 +114,7 @@ class RequestTableTest {
             restarted.add(key, result, now, NO_LIMIT);
             added.add(key);
             assertEquals(table.sizeBytes(), restarted.sizeBytes());
-            if (random.nextInt(20) == 0) restarted = RequestTable.load(backend);
+            if (random.nextInt(20) == 0) restarted = RequestTable.load(backend, feature -> true);
         }
         var evicted = added.stream().filter(key -> table.get(key) == null).toList();
         assertTrue(evicted.size() > 1000, "evicted " + evicted.size());

@@ -55,7 +55,7 @@ public final class ClusterTable {
     /**
      * Loads the table.
      *
-     * @throws IllegalStateException if the cluster's version is later than {@code serverVersion}, or obsolete
+     * @throws IllegalStateException if the cluster's version is later than {@code serverVersion}
      */
     public ClusterTable(BufferedBackend backend, ServerVersion serverVersion) {
         this.backend = backend;
@@ -253,10 +253,6 @@ public final class ClusterTable {
 
     /** Spec OP-53. */
     private ServerVersion requireSupported(ServerVersion decided) {
-        if (decided.isObsolete()) {
-            throw new IllegalStateException("the cluster version " + decided + " is older than actd "
-                    + ServerVersion.OLDEST_ACTD + ", and is not supported");
-        }
         if (serverVersion.compareTo(decided) >= 0) return decided;
         throw new IllegalStateException("invalid downgrade; server version is lower than determined cluster version: "
                 + serverVersion + " < " + decided + "; " + remedy(decided));

@@ -85,7 +85,7 @@ public record ConfChangeEvaluator(ClusterTable cluster, int localMaxLearners) {
         var member = context.member().toBuilder().setIsLearner(learner).build();
         EtcdError.MEMBER_EXISTS.throwIf(cluster.find(member.getID()) != null);
         requireUnusedPeerUrls(member);
-        boolean ofActd = cluster.allows(Feature.EXTENSIONS); // false for the initial members, and in etcd's logs
+        boolean ofActd = cluster.allows(Feature.LIMITS_IN_LOG); // false for the initial members, and in etcd's logs
         int maxLearners = ofActd ? Math.max(1, context.maxLearners()) : localMaxLearners;
         EtcdError.TOO_MANY_LEARNERS.throwIf(
                 learner && !cluster.rules().hasReplicas() && cluster.regularLearnerCount() >= maxLearners); // spec M-5

@@ -50,11 +50,13 @@ public record LeaseGrant(LeaseGrantRequest request, long requestId) implements C
         EtcdError.LEASE_TTL_TOO_LARGE.throwIf(request.getTTL() > MAX_TTL_SECONDS);
         EtcdError.LEASE_EXISTS.throwIf(leases.exists(leaseId));
         // Before the cluster has a version of actd, the entry may be etcd's, whose proposer has not raised the TTL.
-        boolean ofActd = ClusterTable.of(state).allows(Feature.EXTENSIONS);
-        long ttlSeconds = Math.max(ofActd ? 1 : leases.localMinTtlSeconds, request.getTTL());
+        var cluster = ClusterTable.of(state);
+        long minTtlSeconds = cluster.allows(Feature.LIMITS_IN_LOG) ? 1 : leases.localMinTtlSeconds;
+        long ttlSeconds = Math.max(minTtlSeconds, request.getTTL());
+        boolean recordsGrant = cluster.allows(Feature.EXTENSIONS);
         return Effect.writing(new Writes.Operations(List.of(), leaseId), () -> {
             // A grant ID that equals the lease ID would mark the lease as implicit.
-            leases.grant(leaseId, ttlSeconds, ofActd && requestId != leaseId ? requestId : 0);
+            leases.grant(leaseId, ttlSeconds, recordsGrant && requestId != leaseId ? requestId : 0);
             return Result.of(LeaseGrantResponse.newBuilder()
                     .setHeader(state.header())
                     .setID(leaseId)

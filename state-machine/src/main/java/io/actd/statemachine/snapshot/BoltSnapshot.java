@@ -153,10 +153,6 @@ public final class BoltSnapshot implements OpenReaders.Reader {
                 throw new IOException("the snapshot has features that this release lacks: restore it with actd "
                         + version.release() + " or later");
             }
-            if (version.isObsolete()) {
-                throw new IOException(
-                        "the snapshot is older than actd " + ServerVersion.OLDEST_ACTD + ", and is not supported");
-            }
         } catch (IllegalArgumentException e) {
             throw new IOException("the cluster version of the snapshot is corrupt", e);
         }

@@ -211,8 +211,8 @@ public final class SplitBackend implements Backend {
 
             try (var own = main.scan(Bucket.KEY, FIRST, COMPRESSED)) {
                 if (own.next()) {
-                    var reason = "the store in " + directory + " is older than actd " + ServerVersion.OLDEST_ACTD
-                            + ", and is not supported: it has its revisions in the main database";
+                    var reason = "the store in " + directory + " has its revisions in the main database,"
+                            + " so no release of actd has written it";
                     throw new UncheckedIOException(reason, new IOException(reason));
                 }
             }

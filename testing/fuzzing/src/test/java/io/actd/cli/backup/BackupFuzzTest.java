@@ -1,5 +1,7 @@
 package io.actd.cli.backup;
 
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.WatchResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -26,7 +28,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * An input is a change file. It is read as finished and as unfinished, with the checksums of the original and with its
@@ -125,12 +126,5 @@ class BackupFuzzTest extends FuzzTarget {
                 .build();
 
         assertThrows(IOException.class, () -> ChangeRecord.parse(ChangeRecord.type(page), page.toByteArray()));
-    }
-
-    @ParameterizedTest
-    @ValueSource(bytes = {1, 3})
-    void recordOfAnUnsupportedRelease_isRejected(byte type) {
-        var failure = assertThrows(IOException.class, () -> ChangeRecord.parse(type, new byte[0]));
-        assertEquals("the backup is older than actd 0.5.0, and is not supported", failure.getMessage());
     }
 }
