@@ -47,7 +47,7 @@ class HttpEndpointsTest {
         };
         var settings = new TestApiConfig();
         settings.connections = new ConnectionLimits(-1, 0, new KeepAlive(Duration.ZERO, Duration.ZERO));
-        settings.httpAccess = new HttpAccess(Set.of("http://good.example"), Set.of("127.0.0.1"));
+        settings.httpAccess = new HttpAccess(Set.of("http://good.example"), Set.of("127.0.0.1"), Set.of());
         var config = settings.build("3.6.0");
         server = TestServer.start(dir, config, metrics, 2L << 30, api -> api);
     }

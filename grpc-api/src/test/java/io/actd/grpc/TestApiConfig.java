@@ -18,7 +18,7 @@ public final class TestApiConfig {
     public RequestLimits requests = new RequestLimits(1_572_864, 128, 2L << 30);
     public ConnectionLimits connections = new ConnectionLimits(
             ApiConfig.MAX_STREAMS, 0, new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(15)));
-    public HttpAccess httpAccess = new HttpAccess(Set.of("*"), Set.of("*"));
+    public HttpAccess httpAccess = new HttpAccess(Set.of(), Set.of("*"), Set.of());
     public boolean jsonGateway = true;
     public AuthConfig auth = AuthConfig.DEFAULTS;
     public ApiExtensions extensions = ApiExtensions.NONE;

@@ -1,8 +1,10 @@
 package io.actd.cli.actdctl;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.actd.cli.common.CommandException;
+import io.actd.protocol.OriginPolicy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -50,18 +52,35 @@ final class BackupMetrics {
             var url = URI.create("http://" + address);
             if (url.getHost() == null || url.getPort() < 0) throw new IllegalArgumentException("expected HOST:PORT");
             var server = HttpServer.create(new InetSocketAddress(url.getHost(), url.getPort()), 0);
-            server.createContext("/metrics", this::respond);
-            server.createContext("/readyz", exchange -> {
+            server.createContext("/metrics", refusingPages(this::respond));
+            server.createContext("/readyz", refusingPages(exchange -> {
                 try (exchange) {
                     exchange.sendResponseHeaders(ready ? 200 : 503, -1);
                 }
-            });
+            }));
             server.setExecutor(Executors.newVirtualThreadPerTaskExecutor()); // a slow client must not block a scrape
             server.start();
             return server;
         } catch (IOException | IllegalArgumentException e) {
             throw CommandException.error("--metrics-address " + address + ": " + e.getMessage());
         }
+    }
+
+    /** Returns a handler that responds with 403 to web pages of other origins. */
+    private static HttpHandler refusingPages(HttpHandler handler) {
+        return exchange -> {
+            var headers = exchange.getRequestHeaders();
+            int port = exchange.getLocalAddress().getPort();
+            var request = new OriginPolicy.Request(
+                    exchange.getRequestMethod(), headers::getFirst, headers.getFirst("Host"), false, port);
+            if (OriginPolicy.NO_OTHER_ORIGINS.refusal(request) == null) {
+                handler.handle(exchange);
+                return;
+            }
+            try (exchange) {
+                exchange.sendResponseHeaders(403, -1);
+            }
+        };
     }
 
     private void respond(HttpExchange exchange) throws IOException {

@@ -100,7 +100,7 @@ class PlainApiAccessTest {
 
     @Test
     void hostWhitelistAndCors_apply() throws Exception {
-        settings.httpAccess = new ApiConfig.HttpAccess(Set.of("http://app"), Set.of("127.0.0.1"));
+        settings.httpAccess = new ApiConfig.HttpAccess(Set.of("http://app"), Set.of("127.0.0.1"), Set.of());
         try (var server = start();
                 var client = PlainClient.of(server)) {
             assertEquals(

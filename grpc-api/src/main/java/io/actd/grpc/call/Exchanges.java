@@ -22,6 +22,9 @@ public final class Exchanges {
     /** The request attribute that tells where the request comes from. Read it with {@link #origin}. */
     public static final AttributeKey<Caller.Origin> ORIGIN = AttributeKey.create("origin", Caller.Origin.class);
 
+    /** The request attribute with the port at which the connection has arrived; 0 for a Unix socket. */
+    public static final AttributeKey<Integer> LOCAL_PORT = AttributeKey.create("local-port", Integer.class);
+
     /** The attribute of a gRPC request whose method the transport has found already. */
     @SuppressWarnings("unchecked") // a class literal has no type argument
     public static final AttributeKey<RpcMethod<?>> METHOD =

@@ -1,5 +1,7 @@
 package io.actd.grpc.config;
 
+import com.google.common.collect.Sets;
+import io.actd.protocol.OriginPolicy;
 import io.actd.requests.RequestSettings;
 import java.time.Duration;
 import java.util.Set;
@@ -45,11 +47,18 @@ public record ApiConfig(
      *
      * @param corsOrigins the other origins whose pages may send requests; {@code *} for all (spec OP-77)
      * @param hostWhitelist the host names that are served without TLS; empty or {@code *} for all (spec OP-78)
+     * @param ownHosts the hosts in the member's URLs
      */
-    public record HttpAccess(Set<String> corsOrigins, Set<String> hostWhitelist) {
+    public record HttpAccess(Set<String> corsOrigins, Set<String> hostWhitelist, Set<String> ownHosts) {
         public HttpAccess {
             corsOrigins = Set.copyOf(corsOrigins);
             hostWhitelist = Set.copyOf(hostWhitelist);
+            ownHosts = Set.copyOf(ownHosts);
+        }
+
+        /** Returns which web pages may send requests. */
+        public OriginPolicy originPolicy() {
+            return new OriginPolicy(corsOrigins, Sets.union(hostWhitelist, ownHosts));
         }
     }
 }

@@ -2,12 +2,11 @@ package io.actd.grpc.http;
 
 import static io.actd.grpc.call.Exchanges.header;
 
+import io.actd.protocol.OriginPolicy;
 import java.util.Arrays;
 import java.util.Set;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.scaladsl.model.HttpHeader;
 import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
 import scala.collection.immutable.List;
@@ -15,7 +14,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** The host whitelist and the CORS policy of the HTTP endpoints (spec OP-77, OP-78). */
 record AccessRules(Set<String> origins, Set<String> hosts) {
-    private static final String ANY = "*";
+    private static final String ANY = OriginPolicy.ANY;
     private static final List<HttpHeader> ANY_ORIGIN_HEADERS = cors(ANY);
 
     /**
@@ -44,31 +43,10 @@ record AccessRules(Set<String> origins, Set<String> hosts) {
                         + "It is not in --host-whitelist, which guards against DNS rebinding (CVE-2018-5702).\n");
     }
 
-    /**
-     * Returns false for a browser's request on behalf of a page whose origin is neither listed nor this server's own.
-     * Withholding the CORS headers is not enough: a form, a {@code text/plain} POST and a WebSocket need no preflight
-     * request. Pages cannot set the headers that this method reads (Fetch Standard; Fetch Metadata Request Headers).
-     */
-    boolean allowsOrigin(HttpRequest request) {
-        if (origins.contains(ANY)) return true;
-        var site = header(request, "Sec-Fetch-Site");
-        // The browser's own comparison also holds behind a proxy that changes the scheme or the host.
-        if (site.equals("same-origin")) return true;
-        var origin = header(request, "Origin");
-        if (!origin.isEmpty()) return origins.contains(origin) || origin.equalsIgnoreCase(originOf(request.getUri()));
-        boolean link = request.method().equals(HttpMethods.GET)
-                && header(request, "Sec-Fetch-Dest").equals("document");
-        return site.isEmpty() || site.equals("none") || link;
-    }
-
-    private static String originOf(Uri uri) {
-        int defaultPort = uri.getScheme().equals("https") ? 443 : 80;
-        return uri.getScheme() + "://" + uri.host() + (uri.port() == defaultPort ? "" : ":" + uri.port());
-    }
-
     /** Adds the CORS headers if the request's origin is listed. */
     HttpResponse withCors(HttpRequest request, HttpResponse response) {
         if (origins.contains(ANY)) return with(ANY_ORIGIN_HEADERS, response);
+        if (origins.isEmpty()) return response;
         var origin = header(request, "Origin");
         return origins.contains(origin) ? with(cors(origin), response) : response;
     }

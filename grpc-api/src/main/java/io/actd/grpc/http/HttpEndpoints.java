@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  * wrote it. Directives match a normalized path, which may name another key.
  */
 public final class HttpEndpoints {
-    private static final String FOREIGN_ORIGIN = "actd: the origin of this request is not in --cors\n";
     private static final String COMMON_NAME_IGNORED =
             "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
 
     private final RequestProcessor processor;
     private final AccessRules access;
+    private final PageGuard pages;
     private final @Nullable Gateway gateway;
     private final List<HttpHandler> handlers;
     private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
@@ -65,6 +65,7 @@ public final class HttpEndpoints {
         this.processor = processor;
         this.access = new AccessRules(
                 config.httpAccess().corsOrigins(), config.httpAccess().hostWhitelist());
+        this.pages = new PageGuard(config.httpAccess().originPolicy());
         this.routes = route(metrics, serving).handler(processor.system());
     }
 
@@ -98,7 +99,8 @@ public final class HttpEndpoints {
         if (request.method().equals(HttpMethods.OPTIONS)) {
             return completed(request, access.withCors(request, HttpResponse.create()));
         }
-        if (!access.allowsOrigin(request)) return completed(request, HttpResponses.plainText(403, FOREIGN_ORIGIN));
+        var refusal = pages.refusal(request);
+        if (refusal != null) return completed(request, refusal);
         // A call may wait for long, and no budget counts the body from which it was decoded.
         var head = request.withEntity(HttpEntities.EMPTY);
         return respond(request).thenApply(response -> access.withCors(head, response));

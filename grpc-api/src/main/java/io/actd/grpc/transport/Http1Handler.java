@@ -29,6 +29,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -253,7 +254,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
         @Override
         org.apache.pekko.http.javadsl.model.HttpRequest template() {
-            var template = connection.template();
+            int port = context.channel().localAddress() instanceof InetSocketAddress local ? local.getPort() : 0;
+            var template = connection.template().addAttribute(Exchanges.LOCAL_PORT, port);
             if (WebSocketHandler.isUpgrade(request)) {
                 template = template.addAttribute(Exchanges.UPGRADE, WebSocketHandler.upgrade(request));
             }

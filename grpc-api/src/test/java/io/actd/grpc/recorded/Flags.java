@@ -50,7 +50,8 @@ final class Flags {
                 defaults.quotaBytes());
         settings.httpAccess = new HttpAccess(
                 Set.of(values.getOrDefault("cors", "*").split(",")),
-                Set.of(values.getOrDefault("host-whitelist", "*").split(",")));
+                Set.of(values.getOrDefault("host-whitelist", "*").split(",")),
+                Set.of());
         if ("false".equals(values.get("enable-grpc-gateway"))) settings.jsonGateway = false;
         settings.auth = login();
         return settings.build("3.7.1");

@@ -20,6 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The configuration of a member, built from flags that {@link ConfigValidator} has accepted.
@@ -51,7 +54,15 @@ public record NodeConfig(
             List<Url> metrics,
             List<Url> management,
             List<Url> advertisedPeers,
-            List<Url> advertisedClients) {}
+            List<Url> advertisedClients) {
+        /** Returns the hosts in all of these URLs. */
+        Set<String> hosts() {
+            return Stream.of(peers, clients, http, metrics, management, advertisedPeers, advertisedClients)
+                    .flatMap(List::stream)
+                    .map(Url::host)
+                    .collect(Collectors.toSet());
+        }
+    }
 
     /**
      * How a new cluster is bootstrapped or joined. The initial cluster, token and state are ignored once a WAL exists.
@@ -136,7 +147,7 @@ public record NodeConfig(
      * Returns the settings of the client ports, from the flags and the parts that exist only once the member starts.
      */
     public ApiConfig api(AuthConfig auth, ApiExtensions extensions) {
-        return new NodeConfigReader(flags).api(member, auth, extensions);
+        return new NodeConfigReader(flags).api(member, urls, auth, extensions);
     }
 
     /** Returns the directory that contains {@code member/}. */

@@ -130,7 +130,7 @@ record NodeConfigReader(FlagValues flags) {
                         : Duration.ZERO);
     }
 
-    ApiConfig api(MemberConfig member, AuthConfig auth, ApiExtensions extensions) {
+    ApiConfig api(MemberConfig member, NodeConfig.Urls urls, AuthConfig auth, ApiExtensions extensions) {
         var limits =
                 new RequestLimits(member.maxRequestBytes(), clamp(flags.number("max-txn-ops")), member.quotaBytes());
         boolean learnerReads = flags.bool("learner-linearizable-reads");
@@ -147,7 +147,8 @@ record NodeConfigReader(FlagValues flags) {
                         clamp(flags.number("max-connections-per-address")),
                         new ApiConfig.KeepAlive(
                                 flags.duration("grpc-keepalive-interval"), flags.duration("grpc-keepalive-timeout"))),
-                new ApiConfig.HttpAccess(Set.copyOf(flags.list("cors")), Set.copyOf(flags.list("host-whitelist"))),
+                new ApiConfig.HttpAccess(
+                        Set.copyOf(flags.list("cors")), Set.copyOf(flags.list("host-whitelist")), urls.hosts()),
                 /* jsonGateway= */ flags.bool("enable-grpc-gateway"),
                 extensions);
     }

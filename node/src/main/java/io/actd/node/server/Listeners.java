@@ -12,6 +12,7 @@ import io.actd.grpc.TrafficType;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.grpc.http.HttpEndpoints;
+import io.actd.grpc.http.PageGuard;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.RequestClassifier;
@@ -92,7 +93,7 @@ final class Listeners {
      * @param waitReason the reason that {@code /health} reports until {@link #bindMember} is called
      */
     void openMetrics(Supplier<String> waitReason) throws StartupException {
-        var handler = new MetricsHandler(system, () -> endpoints, waitReason);
+        var handler = new MetricsHandler(system, pageGuard(), () -> endpoints, waitReason);
         var limits = new LimitReporter(metrics.api(), Clock.system());
         // Separate budgets, so that an overloaded member still responds to probes.
         var memory = ClientMemory.of(MemoryBudgets.ofHeap(METRICS_HEAP_BYTES));
@@ -109,7 +110,7 @@ final class Listeners {
         for (var url : config.urls().management()) {
             var server = Http.get(system).newServerAt(url.host(), url.portNumber());
             try {
-                var binding = server.bind(ManagementRoutes.of(system, cluster))
+                var binding = server.bind(ManagementRoutes.of(system, cluster, pageGuard(), url.portNumber()))
                         .toCompletableFuture()
                         .join();
                 stops.add(() -> binding.terminate(GRACE_PERIOD));
@@ -117,6 +118,10 @@ final class Listeners {
                 throw listenFailure(url, e);
             }
         }
+    }
+
+    private PageGuard pageGuard() {
+        return new PageGuard(apiConfig.httpAccess().originPolicy());
     }
 
     /** Returns the request processor of the member, which its health endpoints use from now on. */

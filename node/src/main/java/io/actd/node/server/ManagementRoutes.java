@@ -1,6 +1,8 @@
 package io.actd.node.server;
 
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
+import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.http.PageGuard;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -16,12 +18,16 @@ import org.apache.pekko.management.javadsl.PekkoManagement;
 final class ManagementRoutes {
     private ManagementRoutes() {}
 
-    static Route of(ActorSystem<?> member, PekkoCluster cluster) {
+    static Route of(ActorSystem<?> member, PekkoCluster cluster, PageGuard pages, int port) {
         var view = Directives.extractRequest(request -> cluster.current()
                 .map(Cluster::get)
                 .map(ClusterHttpManagementRoutes::readOnly)
                 .orElseGet(ManagementRoutes::unavailable));
-        return PekkoManagement.get(member).getRoutes().orElse(view);
+        var routes = PekkoManagement.get(member).getRoutes().orElse(view);
+        return Directives.extractRequest(request -> {
+            var refusal = pages.refusal(request.addAttribute(Exchanges.LOCAL_PORT, port));
+            return refusal == null ? routes : Directives.complete(refusal);
+        });
     }
 
     private static Route unavailable() {

@@ -1,6 +1,7 @@
 package io.actd.node.server;
 
 import io.actd.grpc.http.HttpEndpoints;
+import io.actd.grpc.http.PageGuard;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param endpoints supplies null until the member has opened its store
  * @param waitReason the reason that {@code /health} reports until then
  */
-record MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> endpoints, Supplier<String> waitReason)
+record MetricsHandler(
+        ActorSystem<?> system,
+        PageGuard pages,
+        Supplier<@Nullable HttpEndpoints> endpoints,
+        Supplier<String> waitReason)
         implements Function<HttpRequest, CompletionStage<HttpResponse>> {
     private static final Pattern PATHS = Pattern.compile("(?s)/metrics|/health|/(livez|readyz)(/.*)?");
 
@@ -29,6 +34,8 @@ record MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> e
         var current = endpoints.get();
         if (served && current != null) return current.handle(request);
         request.discardEntityBytes(SystemMaterializer.get(system).materializer());
+        var refusal = pages.refusal(request);
+        if (refusal != null) return CompletableFuture.completedFuture(refusal);
         // A restart would not help a member that waits for its peers.
         if (served && request.getUri().path().startsWith("/livez")) {
             return CompletableFuture.completedFuture(HttpResponse.create().withEntity("ok\n"));

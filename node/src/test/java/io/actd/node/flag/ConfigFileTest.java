@@ -153,11 +153,11 @@ class ConfigFileTest {
 
     @Test
     void emptyValue_selectsTheDefaultUnlessItHasAMeaning() throws Exception {
-        var settings =
-                read("{listen-peer-urls: '', initial-cluster-state: '', metrics: '', cors: ~, initial-cluster: ''}");
+        var settings = read(
+                "{listen-peer-urls: '', initial-cluster-state: '', metrics: '', host-whitelist: ~, initial-cluster: ''}");
         assertEquals("http://localhost:2380", settings.text("listen-peer-urls"));
         assertEquals("new", settings.text("initial-cluster-state"));
-        assertEquals("*", settings.text("cors"));
+        assertEquals("*", settings.text("host-whitelist"));
         assertTrue(settings.isSet("initial-cluster"));
         assertEquals("", read("auth-token: ''").text("auth-token"));
     }

@@ -1,5 +1,6 @@
 package io.actd.actors.peer.transport;
 
+import io.actd.protocol.OriginPolicy;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -12,6 +13,8 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
@@ -40,13 +43,23 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<HttpObject> {
         if (responded || !context.channel().isOpen() || !(message instanceof HttpRequest request)) return;
         responded = true;
         context.channel().config().setAutoRead(false);
-        context.writeAndFlush(respond(request)).addListener(ChannelFutureListener.CLOSE);
+        int port = context.channel().localAddress() instanceof InetSocketAddress local ? local.getPort() : 0;
+        var head = new OriginPolicy.Request(
+                request.method().name(),
+                request.headers()::get,
+                request.headers().get("Host"),
+                context.pipeline().get(SslHandler.class) != null,
+                port);
+        context.writeAndFlush(respond(request, head)).addListener(ChannelFutureListener.CLOSE);
     }
 
-    private FullHttpResponse respond(HttpRequest request) {
+    private FullHttpResponse respond(HttpRequest request, OriginPolicy.Request head) {
         if (request.decoderResult().isFailure()) return reject(HttpResponseStatus.BAD_REQUEST, PeerPort.OTHER_PROTOCOL);
         // The secret takes the place of a peer certificate, without which etcd would not respond either.
         if (secret.isRequired()) return reject(HttpResponseStatus.FORBIDDEN, "HTTP is not served with a peer secret");
+        if (OriginPolicy.NO_OTHER_ORIGINS.refusal(head) != null) {
+            return reject(HttpResponseStatus.FORBIDDEN, "the request comes from a web page of another origin");
+        }
         var path = new QueryStringDecoder(request.uri()).rawPath();
         boolean members = path.equals("/members");
         if (!members && !path.equals("/version")) return reject(HttpResponseStatus.NOT_FOUND, PeerPort.OTHER_PROTOCOL);

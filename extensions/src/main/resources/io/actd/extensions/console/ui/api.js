@@ -60,7 +60,8 @@ export async function* stream(path, request, signal) {
 
 async function post(path, request, token, signal, moreHeaders) {
   const sentIn = session;
-  const headers = { ...(token && { Authorization: token }), ...moreHeaders };
+  // A page of another origin cannot send this header, so the member accepts the request even if a proxy replaces the host.
+  const headers = { 'Actd-Same-Origin': '1', ...(token && { Authorization: token }), ...moreHeaders };
   const response = await fetch(`../v3/${path}`, { method: 'POST', headers, body: JSON.stringify(request), signal }).catch(noResponse);
   if (response.ok) return response;
   const body = await response.text().catch(noResponse);

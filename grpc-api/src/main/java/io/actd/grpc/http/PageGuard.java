@@ -1,0 +1,29 @@
+package io.actd.grpc.http;
+
+import io.actd.grpc.call.Exchanges;
+import io.actd.protocol.OriginPolicy;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
+
+/** Applies an {@link OriginPolicy} to requests in pekko-http's model. */
+public record PageGuard(OriginPolicy policy) {
+    /**
+     * Returns the 403 response to a request of a foreign web page, or null if the request may be served. Without the
+     * attribute {@link Exchanges#LOCAL_PORT}, the port in the URL counts as the server's own.
+     */
+    public @Nullable HttpResponse refusal(HttpRequest request) {
+        var uri = request.getUri();
+        boolean tls = uri.getScheme().equals("https");
+        int port = uri.port();
+        var authority = port == (tls ? 443 : 80) ? uri.host().toString() : uri.host() + ":" + port;
+        var text = policy.refusal(new OriginPolicy.Request(
+                request.method().value(),
+                name -> request.getHeader(name).map(HttpHeader::value).orElse(null),
+                authority,
+                tls,
+                request.getAttribute(Exchanges.LOCAL_PORT).orElse(port)));
+        return text == null ? null : HttpResponses.plainText(403, text);
+    }
+}
