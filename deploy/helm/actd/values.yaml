@@ -126,6 +126,7 @@ podDisruptionBudget:
 # Only members reach the peer port. The lists hold NetworkPolicy peers; an empty one admits everybody.
 networkPolicy:
   enabled: true
+  # Without auth.enabled or client certificates, an empty list admits only the pods of this namespace.
   clientsFrom: []
   metricsFrom: []
   # Further ingress rules for the members, such as for the port of a sidecar.

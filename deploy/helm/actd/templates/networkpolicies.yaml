@@ -1,5 +1,12 @@
 {{- $policy := .Values.networkPolicy }}
 {{- if $policy.enabled }}
+{{- $clients := $policy.clientsFrom }}
+{{- if not (or $clients .Values.auth.enabled .Values.tls.client.requireClientCertificates) }}
+{{- if ne .Values.service.type "ClusterIP" }}
+{{- fail (printf "with service.type=%s, anybody could read and write all keys; set auth.enabled, tls.client.requireClientCertificates or networkPolicy.clientsFrom" .Values.service.type) }}
+{{- end }}
+{{- $clients = list (dict "podSelector" dict) }}
+{{- end }}
 {{- range $component := ternary (list "member" "backup") (list "member") .Values.backup.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -28,7 +35,7 @@ spec:
         {{- range $.Values.service.extraPorts }}
         - {{ omit . "name" | toJson }}
         {{- end }}
-      {{- with $policy.clientsFrom }}
+      {{- with $clients }}
       from:
         - podSelector:
             matchLabels: {app.kubernetes.io/name: {{ include "actd.name" $ }}, app.kubernetes.io/instance: {{ quote $.Release.Name }}}

@@ -31,7 +31,7 @@ service:
   loadBalancerSourceRanges: [192.0.2.0/24]
   externalTrafficPolicy: Local
   trafficDistribution: PreferClose
-networkPolicy: {extraIngress: [{ports: [{port: 9000}]}]}
+networkPolicy: {clientsFrom: [{ipBlock: {cidr: 10.0.0.0/8}}], extraIngress: [{ports: [{port: 9000}]}]}
 setup:
   env: [{name: A, value: b}]
   envFrom: [{secretRef: {name: extra}}]

@@ -94,6 +94,7 @@ class HelmChartIT {
             serviceAccount.create=false,zones.source=node        | set serviceAccount.name
             monitoring.prometheusRule.enabled=true,monitoring.podMonitor.enabled=true,monitoring.prometheusRule.disabledAlerts={ActdSlow} | no alert ActdSlow
             flags.force-new-cluster=true                         | replicaCount=1
+            service.type=LoadBalancer                            | anybody could read and write
             auth.existingSecret=root                             | needs auth.enabled
             tls.client.requireClientCertificates=true            | needs existingSecret
             tls.peer.existingSecret=a,tls.peer.issuerRef.name=b  | either
@@ -101,6 +102,17 @@ class HelmChartIT {
             """)
     void invalidValues_areRejected(String settings, String message) {
         assertFails(message, run("helm", "template", CHART.toString(), IMAGE, "--set=" + settings));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "auth.enabled=false, true",
+        "auth.enabled=true, false",
+        "networkPolicy.clientsFrom[0].ipBlock.cidr=10.0.0.0/8, false"
+    })
+    void clientPort_isLimitedToTheNamespaceUnlessItIsProtected(String setting, boolean limited) {
+        var objects = output(run("helm", "template", CHART.toString(), IMAGE, "--set=" + setting));
+        assertEquals(limited, objects.contains("- podSelector: {}"));
     }
 
     @ParameterizedTest
