@@ -12,6 +12,7 @@ import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +32,14 @@ import org.slf4j.LoggerFactory;
  * @param changes entries to append directly after those that are kept
  * @param hardState the hard state that commits them
  * @param discarded number of discarded entries
+ * @param hasPeers whether the committed membership has other members
  */
-record ForceNewCluster(@Nullable SnapshotMetadata snapshot, List<Entry> changes, HardState hardState, long discarded) {
+record ForceNewCluster(
+        @Nullable SnapshotMetadata snapshot,
+        List<Entry> changes,
+        HardState hardState,
+        long discarded,
+        boolean hasPeers) {
     private static final Logger log = LoggerFactory.getLogger(ForceNewCluster.class);
 
     static ForceNewCluster of(long self, WalRecovery recovered, StateMachine machine, long nowMillis) {
@@ -41,6 +48,7 @@ record ForceNewCluster(@Nullable SnapshotMetadata snapshot, List<Entry> changes,
         var snapshot = committed > recovered.lastIndex() ? machine.snapshotMetadata() : null;
         var others = new TreeSet<Long>(Long::compareUnsigned);
         state.members().all().forEach(member -> others.add(member.getID()));
+        var removed = new HashSet<Long>();
         boolean learner = state.membership().learners().contains(self);
         long kept = Math.max(committed, recovered.lastIndex());
         for (var entry : recovered.entries()) {
@@ -51,6 +59,7 @@ record ForceNewCluster(@Nullable SnapshotMetadata snapshot, List<Entry> changes,
             }
             var change = ConfChanges.parse(entry.payload().bytes());
             others.add(change.getNodeId());
+            if (change.getType() == ConfChange.Type.RemoveNode) removed.add(change.getNodeId());
             if (change.getNodeId() == self) learner |= change.getType() == ConfChange.Type.AddLearnerNode;
         }
         others.remove(self);
@@ -66,7 +75,8 @@ record ForceNewCluster(@Nullable SnapshotMetadata snapshot, List<Entry> changes,
                 snapshot,
                 changes,
                 new HardState(term, 0, kept + changes.size()),
-                Math.max(0, recovered.lastIndex() - kept));
+                Math.max(0, recovered.lastIndex() - kept),
+                !removed.containsAll(others));
     }
 
     private static void append(List<Entry> changes, long kept, long term, byte[] change) {

@@ -1,5 +1,7 @@
 package io.actd.actors;
 
+import io.actd.actors.bootstrap.StartProtocol.Stop;
+import io.actd.actors.bootstrap.StartRejectedException;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.persistence.environment.Disk;
@@ -7,6 +9,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalMetadata;
@@ -21,6 +24,7 @@ import io.actd.statemachine.range.ResponseHeaders;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
@@ -60,15 +64,11 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine machine, Stor
             var store = new StoreOpener(config, dependencies, stores, wal.recovered(), headers, forced).open();
             state = store.state();
             if (forced) {
-                // The new incarnation is written first: after a crash here the old peers are ignored, and the next
-                // start resumes.
-                var alone = Incarnation.forced(
-                        environment.random().nextLong(), environment.clock().epochMillis());
-                identity = identity.withIncarnation(alone, environment, config.walDir());
-                ForceNewCluster.of(config.self().getID(), wal.recovered(), state, alone.sinceMillis())
-                        .write(wal);
+                identity = forceNewCluster(config, environment, identity, wal, state);
                 wal.close();
                 wal = Wal.open(environment, config.walDir(), options);
+            } else {
+                MarkerFile.FORCED.delete(environment, config.dataDir());
             }
             return new MemberFiles(identity, wal, state, stores, store.name());
         } catch (Throwable failure) {
@@ -77,6 +77,34 @@ public record MemberFiles(DiskIdentity disk, Wal wal, StateMachine machine, Stor
                 throw failure;
             }
         }
+    }
+
+    /**
+     * Removes all other members, and returns the disk's identity in the new incarnation.
+     *
+     * @throws StartRejectedException if the flag may be left over from a recovery, after which the cluster has grown
+     */
+    private static DiskIdentity forceNewCluster(
+            MemberConfig config, Environment environment, DiskIdentity identity, Wal wal, StateMachine state) {
+        var self = config.self();
+        var alone = Incarnation.forced(
+                environment.random().nextLong(), environment.clock().epochMillis());
+        var force = ForceNewCluster.of(self.getID(), wal.recovered(), state, alone.sinceMillis());
+        if (force.hasPeers()
+                && MarkerFile.FORCED.read(environment.disk(), config.dataDir()).isPresent()) {
+            throw new StartRejectedException(new Stop(
+                    Stop.Cause.REJECTED,
+                    "remove --force-new-cluster: the last start had it too, and it would split off the members that"
+                            + " were added since. If the quorum is lost again, start this member once without the"
+                            + " flag, and then with it"));
+        }
+        // The new incarnation is written first: after a crash here the old peers are ignored, and the next start
+        // resumes.
+        var forced = identity.withIncarnation(alone, environment, config.walDir());
+        force.write(wal);
+        var members = new MarkerFile.Members(self.getName(), Map.of(self.getName(), self.getPeerURLsList()));
+        MarkerFile.FORCED.write(environment, config.dataDir(), members);
+        return forced;
     }
 
     /**

@@ -142,6 +142,23 @@ class ManagedLifecycleTest {
     }
 
     @Test
+    void forceNewClusterIsLeftInTheFlags_startIsRefusedOnceTheClusterHasGrown() throws Exception {
+        start(0).stop();
+        start(0, "force-new-cluster", "true").stop();
+        var survivor = start(0, "force-new-cluster", "true");
+        var joined = start(1);
+        survivor.stop();
+        var refused = assertThrows(StartupException.class, () -> start(0, "force-new-cluster", "true"));
+        assertTrue(refused.getMessage().contains("remove --force-new-cluster"), refused::getMessage);
+
+        var restarted = start(0);
+        assertEquals(2, table(restarted).all().size());
+        joined.stop();
+        restarted.stop();
+        assertEquals(1, table(start(0, "force-new-cluster", "true")).all().size());
+    }
+
+    @Test
     void membersFromOneImageSwapAddressesAndMove_electALeaderAndRecordTheirUrls() throws Exception {
         common.put("initial-members", "m0,m1,m2");
         for (int i = 0; i < 3; i++) { // the same random numbers give the same identity

@@ -20,7 +20,9 @@ public enum MarkerFile {
     /** The data directory was restored from a snapshot for these members, and has not served clients yet. */
     RESTORED("restored.json"),
     /** The data directory holds a duplicate bootstrap of a cluster with these members. It must not serve clients. */
-    SUPERSEDED("superseded.json");
+    SUPERSEDED("superseded.json"),
+    /** The last start had {@code --force-new-cluster}, and has left only this member. */
+    FORCED("forced.json");
 
     /**
      * The members of a cluster.
