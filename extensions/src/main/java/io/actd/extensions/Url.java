@@ -1,5 +1,6 @@
 package io.actd.extensions;
 
+import io.actd.actors.peer.PeerUrl;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,6 +89,11 @@ public record Url(String scheme, String host, String port, String text) {
     /** Returns whether this is a Unix domain socket. */
     public boolean unix() {
         return scheme.startsWith("unix");
+    }
+
+    /** Returns whether only processes on the same host can connect to this URL. */
+    public boolean isLocal() {
+        return unix() || PeerUrl.isLoopback(host);
     }
 
     /** Returns {@code host:port} for the given port, with an IPv6 address in brackets. */

@@ -13,6 +13,7 @@ import io.actd.actors.bootstrap.StartProtocol.Warn;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.actors.member.MemberReplacedException;
 import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerUrl;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.identity.MemberIds;
@@ -233,13 +234,27 @@ final class Running implements StartState {
         var update = rules.urlChange(member);
         if (update != null) context.emit(new ChangeMembers(update));
         ready |= isReachable(member) && !member.awaitsVote();
-        if (serving) return this;
+        if (serving || awaitsExistingCluster()) return this;
         // A duplicate bootstrap is best detected before the first client writes. Waiting briefly for a peer to dial
         // back lets /readyz pass as soon as the client ports are open.
         serving = (!context.addresses.isAwaitingLearned() || context.hasPassed(caughtUpNanos, MAX_SERVE_DELAY))
                 && (isReachable(member) || context.hasPassed(caughtUpNanos, context.flags.electionTimeout()));
         if (serving) context.emit(new Serve());
         return this;
+    }
+
+    /**
+     * Returns whether this process has just bootstrapped a cluster, and members on other hosts have not had the time to
+     * say that it exists already. They try twice per election timeout.
+     */
+    private boolean awaitsExistingCluster() {
+        var timeout = context.flags.electionTimeout();
+        return !incarnation().initialDisks().isEmpty()
+                && context.now.epochMillis() - incarnation().sinceMillis() < timeout.toMillis()
+                && !context.hasPassed(context.startNanos, timeout)
+                && !context.flags.peerUrls().stream()
+                        .allMatch(url ->
+                                PeerUrl.parse(url).filter(PeerUrl::isLocal).isPresent());
     }
 
     private boolean isReachable(LocalMember member) {

@@ -1,5 +1,6 @@
 package io.actd.actors.peer;
 
+import com.google.common.net.InetAddresses;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Collection;
@@ -67,6 +68,18 @@ public record PeerUrl(boolean tls, String host, int port, String dialHost) {
     /** Returns whether this is the URL of a Unix socket. */
     public boolean unix() {
         return port < 0;
+    }
+
+    /** Returns whether only processes on the same host can connect to this URL. */
+    public boolean isLocal() {
+        return unix() || isLoopback(host);
+    }
+
+    /** Returns whether a host is {@code localhost} or a loopback address. It resolves no name. */
+    public static boolean isLoopback(String host) {
+        return host.equalsIgnoreCase("localhost")
+                || (InetAddresses.isInetAddress(host)
+                        && InetAddresses.forString(host.replaceFirst("%.*", "")).isLoopbackAddress());
     }
 
     /** Returns the name that the server's certificate must have. */

@@ -10,6 +10,7 @@ import io.actd.actors.bootstrap.StartFixture.Process;
 import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.persistence.identity.Incarnation;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,43 @@ class ManualRunningTest extends RunningContract {
         for (var process : all) process.effects.clear();
         fixture.runSeconds(30);
         for (var process : all) assertEquals(List.of(), process.effects);
+    }
+
+    @Test
+    void justBootstrappedAlone_servesAfterOneElectionTimeout() {
+        var alone = bootstrapAlone("a");
+        fixture.runSeconds(0.9);
+        assertEquals(List.of(), alone.all(StartProtocol.Serve.class));
+        fixture.runSeconds(0.2);
+        alone.only(StartProtocol.Serve.class);
+    }
+
+    @Test
+    void justBootstrappedAloneOnLoopback_servesAtOnce() {
+        var alone = bootstrapAlone("127.0.0.1:2380");
+        fixture.runSeconds(0.1);
+        alone.only(StartProtocol.Serve.class);
+    }
+
+    @Test
+    void existingClusterMakesContactSoonAfterABootstrap_noClientSeesTheEmptyStore() {
+        members = List.of(member(1, "a"), member(2, "b"));
+        fixture.respond("b", cluster(INCARNATION));
+        var alone = bootstrapAlone("a");
+        fixture.runSeconds(0.5);
+        alone.step(new StartProtocol.Contacted(urls("b")));
+        fixture.runSeconds(0.1);
+        alone.only(StartProtocol.Supersede.class);
+        assertEquals(List.of(), alone.all(StartProtocol.Serve.class));
+    }
+
+    /** Starts the sole member of a cluster that is bootstrapped at this moment, and lets it lead. */
+    private Process bootstrapAlone(String address) {
+        var process = start(1, address, address);
+        members = List.of(member(1, address));
+        var incarnation = new Incarnation(10, fixture.epochMillis(), Map.of(1L, 21L));
+        process.member = new LocalMember(cluster(incarnation), Set.of(1L), 1, Set.of(), true, false, false);
+        return process;
     }
 
     @Test

@@ -49,7 +49,7 @@ public final class StartFixture {
         }
 
         private Observation observe() {
-            return new Observation(nanos, 1_000_000 + (nanos - START_NANOS) / 1_000_000, member);
+            return new Observation(nanos, epochMillis(), member);
         }
 
         public void step(Event event) {
@@ -92,6 +92,10 @@ public final class StartFixture {
     private final Queue<Runnable> inFlight = new ArrayDeque<>();
     private long nanos = START_NANOS;
     private long lastProcessId;
+
+    public long epochMillis() {
+        return 1_000_000 + (nanos - START_NANOS) / 1_000_000;
+    }
 
     public static String url(String name) {
         return "http://" + name;

@@ -152,9 +152,7 @@ final class ManagedFlags {
             }
             urls.add(new Url(url.scheme(), host, url.port(), url.scheme() + "://" + host + ":" + url.port()));
         }
-        var remote = urls.stream()
-                .filter(url -> !url.unix() && !url.host().matches("localhost|127\\..*|::1"))
-                .toList();
+        var remote = urls.stream().filter(url -> !url.isLocal()).toList();
         return String.join(",", Url.texts(remote.isEmpty() ? urls : remote));
     }
 
