@@ -9,6 +9,7 @@ import io.actd.node.flag.Flag;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.tls.CipherSuites;
 import io.actd.protocol.GoDuration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ public final class ConfigValidator {
         validator.checkFeatureGates();
         validator.checkLimits();
         validator.checkSupported();
+        validator.checkClientCertAuthApplies();
         validator.warnAboutPlaintextUrls();
         validator.warnAboutValues();
         settings.deprecations().forEach(log::warn); // spec OP-9
@@ -304,6 +306,22 @@ public final class ConfigValidator {
             if (url.unix()) {
                 throw new ConfigException("--listen-management-urls " + url + ": unix sockets are not supported yet");
             }
+        }
+    }
+
+    /**
+     * Rejects a member that is told to require certificates, but would serve other hosts without asking anybody for
+     * one. The container image listens on such a URL by default.
+     */
+    private void checkClientCertAuthApplies() throws ConfigException {
+        var urls = new ArrayList<>(settings.urls("listen-client-urls"));
+        urls.addAll(settings.urls("listen-client-http-urls"));
+        if (!settings.bool("client-cert-auth") || urls.stream().anyMatch(Url::secure)) return;
+        for (var url : urls) {
+            if (url.isLocal()) continue;
+            throw new ConfigException("--client-cert-auth has no effect, because no client URL uses TLS: " + url
+                    + " would serve anybody. Use https in --listen-client-urls and --advertise-client-urls,"
+                    + " or remove --client-cert-auth");
         }
     }
 

@@ -39,6 +39,30 @@ class ConfigValidatorTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"http://0.0.0.0:1", "http://10.0.0.1:1", "http://127.0.0.1:1,http://[::]:2"})
+    void clientCertAuthWithoutAnyTlsUrl_isRejectedIfOtherHostsCanConnect(String urls) {
+        var refused = assertThrows(ConfigException.class, () -> withClientCertAuth(urls));
+        assertTrue(refused.getMessage().startsWith("--client-cert-auth has no effect"), refused::getMessage);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"http://localhost:1", "http://[::1]:1", "unix://a:1", "https://0.0.0.0:1,http://10.0.0.1:2"})
+    void clientCertAuthWithLocalOrTlsUrls_isAccepted(String urls) {
+        assertDoesNotThrow(() -> withClientCertAuth(urls));
+    }
+
+    @Test
+    void auditLogWithDefaultFlags_makesRequestsWaitInsteadOfDroppingLines() throws Exception {
+        assertEquals("wait", settings("--audit-log=audit.json").text("audit-log-overflow"));
+    }
+
+    private static void withClientCertAuth(String urls) throws Exception {
+        ConfigValidator.check(settings("--client-cert-auth --cert-file=c --key-file=k --trusted-ca-file=ca"
+                + " --advertise-client-urls=http://a:1 --listen-client-urls=" + urls));
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '~',
