@@ -38,9 +38,11 @@ public record TlsErrors(String caOption, String identityOption) {
                 explanation = "the server does not use TLS: use http://";
             } else if (cause instanceof CertificateExpiredException
                     || cause instanceof CertificateNotYetValidException) {
-                explanation = "its certificate has expired or is not yet valid: " + text;
-            } else if (text.contains("PKIX")) {
+                explanation = "its certificate or a CA has expired or is not yet valid: " + text;
+            } else if (text.contains("signed by unknown authority")) {
                 explanation = "its certificate is not trusted: specify the CA with " + caOption;
+            } else if (text.startsWith("x509: ")) {
+                explanation = "its certificate is not accepted: " + text;
             } else if (text.contains("certificate_required") || text.contains("bad_certificate")) {
                 explanation =
                         "the server requires a client certificate from a CA that it trusts: use " + identityOption;

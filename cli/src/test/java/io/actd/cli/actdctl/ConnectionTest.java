@@ -91,7 +91,7 @@ class ConnectionTest {
     @Test
     void otherHostName_isRejectedUnlessVerificationIsOff() {
         var byName = url.replace("127.0.0.1", "localhost");
-        assertFails("localhost found", put(byName, "client", "--cacert=" + file("ca.crt")));
+        assertFails("is not valid for localhost", put(byName, "client", "--cacert=" + file("ca.crt")));
         assertEquals("OK\n", put(byName, "client", "--insecure-skip-tls-verify").out());
     }
 

@@ -1,10 +1,10 @@
 package io.actd.client;
 
-import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.TlsException;
+import io.actd.protocol.x509.CaTrustManager;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -57,8 +57,10 @@ final class ReloadingSslContext extends SslContext {
     }
 
     private static SslContext build(Tls tls) throws IOException, TlsException {
-        var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-        if (tls.trustedCa() != null) builder.trustManager(new CaTrustManager(Pem.certificates(tls.trustedCa())));
+        var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                .trustManager(
+                        new CaTrustManager(tls.trustedCa() == null ? List.of() : Pem.certificates(tls.trustedCa())))
+                .sessionTimeout(CaTrustManager.CLIENT_SESSION_SECONDS);
         if (tls.certificate() != null && tls.key() != null) {
             var key = Pem.privateKey(tls.key());
             var chain = Pem.certificates(tls.certificate());

@@ -72,7 +72,8 @@ class SecurityTest {
             assertFails("not trusted: specify the CA with Tls.trusting", Settings.of(url));
             assertFails("use Tls.withIdentity", Settings.of(url).withTls(tls));
             assertFails(
-                    "localhost found", Settings.of("https://localhost:" + port).withTls(identity));
+                    "not valid for localhost",
+                    Settings.of("https://localhost:" + port).withTls(identity));
             assertFails("if it requires TLS, use https://", Settings.of("http://127.0.0.1:" + port));
             assertFails("does not use TLS", Settings.of(plain).withTls(tls));
         }

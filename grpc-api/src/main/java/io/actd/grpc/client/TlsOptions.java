@@ -1,10 +1,10 @@
 package io.actd.grpc.client;
 
-import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.TlsException;
+import io.actd.protocol.x509.CaTrustManager;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.DelegatingSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -67,10 +68,12 @@ public record TlsOptions(
 
     /** Like {@link #context}, but leaves the choice of the application protocol to the caller. */
     public SslContextBuilder builder() throws IOException {
-        var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+        var builder = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .sessionTimeout(CaTrustManager.CLIENT_SESSION_SECONDS);
         try {
             if (skipVerify) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            else if (caFile != null) builder.trustManager(new CaTrustManager(Pem.certificates(caFile)));
+            else builder.trustManager(new CaTrustManager(caFile == null ? List.of() : Pem.certificates(caFile)));
             if (certificate != null && key != null) {
                 var chain = Pem.certificates(certificate);
                 var own = Pem.privateKey(key);

@@ -2,15 +2,12 @@ package io.actd.node.tls;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.actd.grpc.auth.CommonName;
-import io.actd.protocol.CaTrustManager;
-import java.security.GeneralSecurityException;
+import io.actd.protocol.x509.CaTrustManager;
+import io.actd.protocol.x509.CertificateNames;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,13 +17,6 @@ import org.slf4j.LoggerFactory;
 final class CertificateVerifier extends CaTrustManager {
     private static final Logger log = LoggerFactory.getLogger(CertificateVerifier.class);
 
-    /** The JDK's default limit for a chain. It bounds the signatures that a stranger can have verified. */
-    private static final int MAX_PATH_CANDIDATES = 10;
-
-    private interface PathCheck {
-        void check(X509Certificate[] path) throws CertificateException;
-    }
-
     private final RateLimiter warnings = RateLimiter.create(1);
     private final TlsSettings settings;
     private final @Nullable X509CRL revoked;
@@ -35,45 +25,6 @@ final class CertificateVerifier extends CaTrustManager {
         super(trustedCa);
         this.settings = settings;
         this.revoked = revoked;
-    }
-
-    /**
-     * Verifies that a chain leads to a trusted CA. The JDK searches for a path only if the names show that the chain is
-     * out of order. It rejects a chain with another CA of the same name, such as the root from before a rotation, so
-     * that chain is checked again without the unrelated certificates.
-     */
-    private static void checkPath(X509Certificate[] chain, PathCheck trust) throws CertificateException {
-        try {
-            trust.check(chain);
-        } catch (CertificateException e) {
-            var path = signedPath(chain);
-            if (Arrays.equals(path, chain)) throw e;
-            trust.check(path);
-        }
-    }
-
-    /** Returns the leaf, the certificate that signed it, and so on. */
-    private static X509Certificate[] signedPath(X509Certificate[] chain) {
-        var path = new ArrayList<X509Certificate>();
-        var next = Optional.of(chain[0]);
-        while (next.isPresent()) {
-            path.add(next.get());
-            next = Arrays.stream(chain)
-                    .limit(MAX_PATH_CANDIDATES)
-                    .filter(issuer -> !path.contains(issuer) && isSignedBy(path.getLast(), issuer))
-                    .findFirst();
-        }
-        return path.toArray(X509Certificate[]::new);
-    }
-
-    private static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
-        if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) return false;
-        try {
-            certificate.verify(issuer.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 
     private void checkRevocation(X509Certificate[] chain) throws CertificateException {
@@ -101,7 +52,7 @@ final class CertificateVerifier extends CaTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
             throws CertificateException {
         try {
-            checkPath(chain, path -> super.checkClientTrusted(path, keyType, engine));
+            super.checkClientTrusted(chain, keyType, engine);
             checkRevocation(chain);
             checkNames(chain[0]);
         } catch (CertificateException e) {
@@ -115,7 +66,7 @@ final class CertificateVerifier extends CaTrustManager {
             throws CertificateException {
         if (settings.selfSigned()) return; // encryption only (spec OP-116)
         try {
-            checkPath(chain, path -> super.checkServerTrusted(path, keyType, engine));
+            super.checkServerTrusted(chain, keyType, engine);
             checkRevocation(chain);
         } catch (CertificateException e) {
             warn(chain, e);

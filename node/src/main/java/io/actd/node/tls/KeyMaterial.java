@@ -22,6 +22,7 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     static final String KEY_STORE_TYPE = "JKS";
 
     private static final char[] NO_PASSWORD = {};
+    private static final int DIGITAL_SIGNATURE = 0;
 
     /** Reads both files, and checks that the key matches the certificate and that the certificate has not expired. */
     static KeyMaterial read(TlsSettings.KeyFiles files) throws TlsException {
@@ -37,6 +38,12 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
                     + own.getNotAfter().toInstant());
         }
         return new KeyMaterial(key, chain);
+    }
+
+    /** Returns whether the certificate has no key usage, or one that includes digital signatures. */
+    boolean allowsSignatures() {
+        var usage = chain.getFirst().getKeyUsage();
+        return usage == null || usage[DIGITAL_SIGNATURE];
     }
 
     KeyManager[] managers() throws GeneralSecurityException, IOException {

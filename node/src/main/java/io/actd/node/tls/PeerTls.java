@@ -5,6 +5,7 @@ import com.google.common.net.InetAddresses;
 import io.actd.actors.peer.transport.PeerSecret;
 import io.actd.actors.peer.transport.TlsProvider;
 import io.actd.persistence.environment.UncheckedIo;
+import io.actd.protocol.x509.CertificateNames;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -14,7 +15,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -76,44 +76,17 @@ public final class PeerTls implements TlsProvider {
 
     @Override
     public SSLEngine client(String host, int port) throws SSLException {
-        var engine = context().client(host, port);
-        return isVerifiedByJdk(host) ? engine : withoutHostnameCheck(engine);
+        return context().client(host, port);
     }
 
     @Override
     public SSLEngine loopbackClient() throws SSLException {
         if (secret.isRequired()) return secretTls.get().engine(true);
-        return withoutHostnameCheck(context().client("localhost", -1));
-    }
-
-    private static SSLEngine withoutHostnameCheck(SSLEngine engine) {
+        var engine = context().client("localhost", -1);
         var parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("");
         engine.setSSLParameters(parameters);
         return engine;
-    }
-
-    /**
-     * Returns whether the JDK can verify a certificate for this host. The JDK rejects every certificate for a name such
-     * as {@code etcd_1}; {@link #verifyServer} checks those.
-     */
-    private static boolean isVerifiedByJdk(String host) {
-        try {
-            return InetAddresses.isInetAddress(host)
-                    || !new SNIHostName(host).getAsciiName().isEmpty();
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
-    }
-
-    @Override
-    public void verifyServer(SSLSession session, String host) throws SSLException {
-        if (isVerifiedByJdk(host)
-                || !context().verifiesServers()
-                || CertificateNames.of(certificate(session)).matches(host)) {
-            return;
-        }
-        throw new SSLPeerUnverifiedException("the certificate is not valid for " + host);
     }
 
     @Override
@@ -136,7 +109,7 @@ public final class PeerTls implements TlsProvider {
             return;
         }
         throw new SSLPeerUnverifiedException("the certificate of " + certificate.getSubjectX500Principal() + " is for "
-                + names.dns() + names.addresses() + ", which is neither " + address.getHostAddress()
+                + names + ", which is neither " + address.getHostAddress()
                 + " nor the host of a member");
     }
 

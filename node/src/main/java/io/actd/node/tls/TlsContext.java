@@ -1,10 +1,10 @@
 package io.actd.node.tls;
 
-import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.peer.PeerProto.CertificateValidity;
+import io.actd.protocol.x509.CaTrustManager;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
@@ -62,7 +62,7 @@ public final class TlsContext {
             @Nullable KeyMaterial outgoing,
             List<X509Certificate> trustedCa,
             @Nullable X509CRL revoked,
-            TrustManager trust,
+            CaTrustManager trust,
             SSLContext serverContext,
             SSLContext clientContext,
             Map<ApplicationProtocolConfig, SslContext> clientPorts) {}
@@ -185,7 +185,7 @@ public final class TlsContext {
      */
     private boolean isSupportedByOpenSsl(KeyMaterial keys, List<X509Certificate> trustedCa) {
         return OpenSsl.isAvailable()
-                && CaTrustManager.allowsSignatures(keys.chain().getFirst())
+                && keys.allowsSignatures()
                 && settings.protocol().cipherSuites().stream().allMatch(OpenSsl::isCipherSuiteAvailable)
                 && Stream.concat(keys.chain().stream(), trustedCa.stream())
                         .map(X509Certificate::getPublicKey)
@@ -202,12 +202,25 @@ public final class TlsContext {
     }
 
     /**
-     * Returns the current contexts, after reloading them if a file has changed. A new context has no cached sessions,
-     * so no session outlives the revocation of its certificate or the removal of its CA.
+     * Returns the current contexts. They are replaced if a file has changed, or if a chain that they have accepted has
+     * expired. A new context can resume no session of an older one, so no session outlives the expiry or revocation of
+     * a certificate, or the removal of its CA.
      */
     private Loaded current() {
         var stamp = stamp(watched);
-        return stamp.equals(loadedStamp) ? loaded : reload(stamp);
+        var material = stamp.equals(loadedStamp) ? loaded : reload(stamp);
+        return material.trust().hasAcceptedChainExpired() ? dropSessions() : material;
+    }
+
+    private synchronized Loaded dropSessions() {
+        var before = loaded;
+        if (!before.trust().hasAcceptedChainExpired()) return before;
+        try {
+            loaded = load(before.own(), before.outgoing(), before.trustedCa(), before.revoked());
+            return loaded;
+        } catch (TlsException e) {
+            throw new IllegalStateException("the same material has been loaded before", e);
+        }
     }
 
     /** Detects changes to files without reading them. Follows symbolic links, which mounted Kubernetes secrets use. */
@@ -342,14 +355,6 @@ public final class TlsContext {
                     Stream.concat(fixed, protocol.cipherSuites().stream()).toArray(String[]::new));
         }
         return parameters;
-    }
-
-    /**
-     * Returns whether the certificates of servers are verified, which they are unless they are self-signed (spec
-     * OP-116).
-     */
-    boolean verifiesServers() {
-        return !settings.selfSigned();
     }
 
     /** Returns whether clients must present a certificate. A trusted CA file implies that (spec OP-110). */

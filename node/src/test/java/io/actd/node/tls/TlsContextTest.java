@@ -2,7 +2,6 @@ package io.actd.node.tls;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,16 +11,15 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.actd.grpc.auth.CommonName;
 import io.actd.grpc.transport.ListenEndpoint;
-import io.actd.protocol.CaTrustManager;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
+import io.actd.protocol.x509.CaTrustManager;
 import io.actd.testkit.TestCa;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -376,9 +374,8 @@ class TlsContextTest {
         ca.withExtensions(extension).issue("expired", "alice", Duration.ofMinutes(-1), TestCa.keys("EC", 256), true);
         var trust = new CaTrustManager(Pem.certificates(directory.resolve("ca.crt")));
         var expired = Pem.certificates(directory.resolve("expired.crt")).toArray(X509Certificate[]::new);
-        var error = assertThrows(
-                CertificateException.class, () -> trust.checkClientTrusted(expired, "EC", (SSLEngine) null));
-        assertInstanceOf(CertificateExpiredException.class, error.getCause());
+        assertThrows(
+                CertificateExpiredException.class, () -> trust.checkClientTrusted(expired, "EC", (SSLEngine) null));
     }
 
     @Test

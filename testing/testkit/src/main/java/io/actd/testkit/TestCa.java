@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.cert.CertificateFactory;
 import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +45,7 @@ import org.bouncycastle.util.io.pem.PemObject;
  */
 public final class TestCa {
     private static final String SIGNATURE = "SHA256withECDSA";
+    private static final String TRUST_STORE = "javax.net.ssl.trustStore";
 
     private final Path directory;
     private final X500Name name;
@@ -202,6 +205,24 @@ public final class TestCa {
     private static GeneralName name(String host) {
         boolean address = host.contains(":") || host.matches("[0-9.]+");
         return new GeneralName(address ? GeneralName.iPAddress : GeneralName.dNSName, host);
+    }
+
+    /** Makes the certificate in this PEM file the JVM's only trusted one, until the result is closed. */
+    public static AutoCloseable trustInJvm(Path certificate) throws GeneralSecurityException, IOException {
+        var store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        var file = certificate.resolveSibling(certificate.getFileName() + ".jks");
+        try (var in = Files.newInputStream(certificate);
+                var out = Files.newOutputStream(file)) {
+            store.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            store.store(out, new char[0]);
+        }
+        var before = System.setProperty(TRUST_STORE, file.toString());
+        return () -> {
+            if (before == null) System.clearProperty(TRUST_STORE);
+            else System.setProperty(TRUST_STORE, before);
+        };
     }
 
     /** Writes an object as PEM. */

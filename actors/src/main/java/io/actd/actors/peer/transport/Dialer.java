@@ -107,7 +107,6 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
                 var reason = done.cause() == null ? "timeout" : PeerIo.describe(done.cause());
                 throw new IOException("TLS handshake failed: " + reason, done.cause());
             }
-            tls.verifyServer(ssl.engine().getSession(), url.serverName());
         }
         if (tls.secret() == PeerSecret.NONE) {
             channel.write(Unpooled.copyInt(PeerPort.PREFACE));

@@ -31,7 +31,7 @@ public interface TlsProvider {
     SSLEngine server() throws SSLException;
 
     /**
-     * Creates the engine for a connection to that host.
+     * Creates the engine for a connection to that host, whose certificate must be valid for it.
      *
      * @throws SSLException if the certificates or keys are missing or unusable
      */
@@ -50,11 +50,4 @@ public interface TlsProvider {
      * @throws SSLException if the connection must be rejected
      */
     void verifyClient(SSLSession session, SocketAddress remote) throws SSLException;
-
-    /**
-     * Verifies the server after the handshake with that host.
-     *
-     * @throws SSLException if the connection must be rejected
-     */
-    void verifyServer(SSLSession session, String host) throws SSLException;
 }

@@ -34,7 +34,4 @@ public final class NoTls implements TlsProvider {
 
     @Override
     public void verifyClient(SSLSession session, SocketAddress remote) {}
-
-    @Override
-    public void verifyServer(SSLSession session, String host) {}
 }

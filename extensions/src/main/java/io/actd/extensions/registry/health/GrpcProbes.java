@@ -7,6 +7,7 @@ import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
 import io.actd.protocol.health.HealthGrpc;
+import io.actd.protocol.x509.CaTrustManager;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -18,6 +19,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactor
 import io.grpc.stub.StreamObserver;
 import java.net.InetSocketAddress;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLEngine;
@@ -85,10 +87,15 @@ final class GrpcProbes {
 
     private SslContext context(Probe.Tls tls) throws SSLException {
         if (!contexts.containsKey(tls)) {
-            var trust = tls == Probe.Tls.VERIFIED ? null : InsecureTrustManagerFactory.INSTANCE;
             // BoringSSL, gRPC's default, supports fewer types of keys.
             var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-            contexts.put(tls, builder.trustManager(trust).build());
+            if (tls == Probe.Tls.VERIFIED) {
+                builder.trustManager(new CaTrustManager(List.of()))
+                        .sessionTimeout(CaTrustManager.CLIENT_SESSION_SECONDS);
+            } else {
+                builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            }
+            contexts.put(tls, builder.build());
         }
         return contexts.get(tls);
     }

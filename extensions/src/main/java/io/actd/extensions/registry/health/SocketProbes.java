@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.actd.extensions.registry.health.Probe.Result;
 import io.actd.extensions.registry.health.Probe.Tls;
 import io.actd.protocol.ServerNames;
+import io.actd.protocol.x509.CaTrustManager;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -34,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.security.cert.CertificateException;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -128,8 +130,13 @@ final class SocketProbes {
         var context = contexts.get(tls);
         if (context != null) return context;
         var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-        if (tls == Tls.VERIFIED) builder.endpointIdentificationAlgorithm("HTTPS");
-        else builder.endpointIdentificationAlgorithm(null).trustManager(InsecureTrustManagerFactory.INSTANCE);
+        if (tls == Tls.VERIFIED) {
+            builder.endpointIdentificationAlgorithm("HTTPS")
+                    .trustManager(new CaTrustManager(List.of()))
+                    .sessionTimeout(CaTrustManager.CLIENT_SESSION_SECONDS);
+        } else {
+            builder.endpointIdentificationAlgorithm(null).trustManager(InsecureTrustManagerFactory.INSTANCE);
+        }
         context = builder.build();
         contexts.put(tls, context);
         return context;

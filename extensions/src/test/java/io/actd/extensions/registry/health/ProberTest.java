@@ -106,6 +106,34 @@ class ProberTest {
         }
     }
 
+    /** The JDK's own trust manager would take the common name. */
+    @ParameterizedTest
+    @CsvSource({"localhost, true", "127.0.0.1, false"})
+    void verifiedService_needsItsHostAsAnAlternativeName(String certified, boolean trusted, @TempDir Path dir)
+            throws Exception {
+        var keys = TestCa.keys("EC", 256);
+        new TestCa(dir, "ca.crt").issue("server", "localhost", Duration.ofDays(1), keys, true, certified);
+        var tls = SslContextBuilder.forServer(keys.getPrivate(), Pem.certificates(dir.resolve("server.crt")));
+        var server = NettyServerBuilder.forAddress(new InetSocketAddress(LOOPBACK, 0))
+                .sslContext(GrpcSslContexts.configure(tls, SslProvider.JDK).build())
+                .addService(new HealthService())
+                .build()
+                .start();
+        var prober = new Prober(List.of(Network.parse("127.0.0.1/32")));
+        try (var jvm = TestCa.trustInJvm(dir.resolve("ca.crt"))) {
+            var target = HostAndPort.fromParts("localhost", server.getPort());
+            for (var type : List.of(Probe.Type.GRPC, Probe.Type.HTTP)) {
+                var result = prober.probe(definition(type, target, "/", Tls.VERIFIED))
+                        .join();
+                var refused = Result.of(false, "the TLS certificate is not trusted for this host");
+                assertEquals(trusted, !result.equals(refused), type + ": " + result);
+            }
+        } finally {
+            prober.close();
+            server.shutdownNow();
+        }
+    }
+
     @Test
     void grpcService_passesOnlyIfServing() throws IOException {
         var server = NettyServerBuilder.forAddress(new InetSocketAddress(LOOPBACK, 0))

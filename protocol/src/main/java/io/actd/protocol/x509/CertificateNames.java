@@ -1,4 +1,4 @@
-package io.actd.node.tls;
+package io.actd.protocol.x509;
 
 import com.google.common.net.InetAddresses;
 import java.security.cert.CertificateParsingException;
@@ -6,6 +6,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The subject alternative names of a certificate.
@@ -13,19 +14,22 @@ import java.util.Locale;
  * @param dns DNS names in lower case; may begin with {@code *.}
  * @param addresses IP addresses in canonical form
  */
-record CertificateNames(List<String> dns, List<String> addresses) {
+public record CertificateNames(List<String> dns, List<String> addresses) {
+    static final String OID = "2.5.29.17";
+
     private static final int DNS = 2;
     private static final int IP = 7;
 
-    static CertificateNames of(X509Certificate certificate) {
+    /** Reads the names. The common name is not one of them. */
+    public static CertificateNames of(X509Certificate certificate) {
         var dns = new ArrayList<String>();
         var addresses = new ArrayList<String>();
         try {
             var names = certificate.getSubjectAlternativeNames();
             for (var name : names == null ? List.<List<?>>of() : names) {
                 var text = String.valueOf(name.get(1)).toLowerCase(Locale.ROOT);
-                if (name.getFirst().equals(DNS)) dns.add(text);
-                else if (name.getFirst().equals(IP)) addresses.add(canonical(text));
+                if (name.get(0).equals(DNS)) dns.add(text);
+                else if (name.get(0).equals(IP) && InetAddresses.isInetAddress(text)) addresses.add(canonical(text));
             }
         } catch (CertificateParsingException e) {
             return new CertificateNames(List.of(), List.of()); // unreadable names count as no names
@@ -33,7 +37,8 @@ record CertificateNames(List<String> dns, List<String> addresses) {
         return new CertificateNames(dns, addresses);
     }
 
-    boolean isEmpty() {
+    /** Returns whether the certificate names no host. */
+    public boolean isEmpty() {
         return dns.isEmpty() && addresses.isEmpty();
     }
 
@@ -41,11 +46,19 @@ record CertificateNames(List<String> dns, List<String> addresses) {
      * Returns whether the certificate is valid for that host, a name or an IP address (RFC 6125: a wildcard stands for
      * one label).
      */
-    boolean matches(String host) {
-        if (InetAddresses.isInetAddress(host)) return addresses.contains(canonical(host));
+    public boolean matches(String host) {
+        var address = host.replaceAll("^\\[|(%.*)?]$|%.*$", ""); // without the brackets and the zone of IPv6
+        if (InetAddresses.isInetAddress(address)) return addresses.contains(canonical(address));
         var name = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         var dot = name.indexOf('.');
-        return dns.contains(name) || (dot > 0 && dns.contains("*" + name.substring(dot)));
+        return dns.contains(name)
+                || dns.contains(host.toLowerCase(Locale.ROOT))
+                || (dot > 0 && dns.contains("*" + name.substring(dot)));
+    }
+
+    @Override
+    public String toString() {
+        return Stream.concat(dns.stream(), addresses.stream()).toList().toString();
     }
 
     private static String canonical(String address) {
