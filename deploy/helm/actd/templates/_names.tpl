@@ -1,5 +1,3 @@
-{{/* helm upgrade --reuse-values does not add new defaults, so the templates must also work without the values that were added after 0.4.0. */}}
-
 {{- define "actd.name" -}}
 {{ .Values.nameOverride | default "actd" }}
 {{- end }}
@@ -47,16 +45,11 @@ The chart's labels take precedence over those of the dicts, and the dicts over t
 {{- with $fields }}{{ toYaml . }}{{ end }}
 {{- end }}
 
-{{/* Not empty unless a value is false. Takes that value, which may be absent. */}}
-{{- define "actd.unlessFalse" -}}
-{{ if ne (toString .) "false" }}true{{ end }}
-{{- end }}
-
 {{/* Takes (list $ COMPONENT). */}}
 {{- define "actd.serviceAccount" -}}
 {{- $ := first . }}
-{{- $create := include "actd.unlessFalse" ($.Values.serviceAccount).create }}
-{{- $name := ($.Values.serviceAccount).name | default (empty $create | ternary "default" (include "actd.fullname" $)) }}
+{{- $create := $.Values.serviceAccount.create }}
+{{- $name := $.Values.serviceAccount.name | default (empty $create | ternary "default" (include "actd.fullname" $)) }}
 {{- if has (last .) (list "backup" "restore") }}
 {{- $name = $.Values.backup.existingServiceAccount | default (empty $create | ternary $name (print (include "actd.fullname" $) "-backup")) }}
 {{- end }}
@@ -66,7 +59,7 @@ The chart's labels take precedence over those of the dicts, and the dicts over t
 {{/* The first part of a repository is a registry if it has a dot or a port, or is localhost. That is the rule of container runtimes. */}}
 {{- define "actd.image" -}}
 {{- $repository := required "set image.repository to the repository that has actd's image" .Values.image.repository }}
-{{- with (.Values.global).imageRegistry | default .Values.image.registry }}
+{{- with .Values.global.imageRegistry | default .Values.image.registry }}
 {{- $repository = print (trimSuffix "/" .) "/" (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" (trimPrefix (print (trimSuffix "/" .) "/") $repository) "") }}
 {{- end }}
 {{- $repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}

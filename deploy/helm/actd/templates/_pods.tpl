@@ -4,13 +4,13 @@
 {{- $component := index . 1 -}}
 metadata:
   labels:
-    {{- merge (include "actd.selector" . | fromYaml) $.Values.podLabels ($.Values.commonLabels | default dict) | toYaml | nindent 4 }}
+    {{- merge (include "actd.selector" . | fromYaml) $.Values.podLabels $.Values.commonLabels | toYaml | nindent 4 }}
   {{- with last . }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
   serviceAccountName: {{ include "actd.serviceAccount" (list $ $component) | quote }}
-  automountServiceAccountToken: {{ ($.Values.serviceAccount).automount | default false }}
+  automountServiceAccountToken: {{ $.Values.serviceAccount.automount }}
   {{- /* A Service named etcd would add variables that look like flags. */}}
   enableServiceLinks: false
   {{- /* A parent chart's values cannot delete a default with null (findings/helm-ignores-null-in-a-parent-chart.sh). */}}
@@ -18,7 +18,7 @@ spec:
   {{- range $field, $value := $.Values.podSecurityContext }}{{ if toString $value }}{{ $_ := set $context $field $value }}{{ end }}{{ end }}
   securityContext: {{- toYaml $context | nindent 4 }}
   {{- $pullSecrets := list }}
-  {{- range concat (($.Values.global).imagePullSecrets | default list) ($.Values.imagePullSecrets | default list) }}
+  {{- range concat ($.Values.global.imagePullSecrets | default list) ($.Values.imagePullSecrets | default list) }}
   {{- $pullSecrets = kindIs "string" . | ternary (dict "name" .) . | append $pullSecrets }}
   {{- end }}
   {{- $fields := pick $.Values "nodeSelector" "tolerations" "priorityClassName" "schedulerName" "runtimeClassName" "dnsConfig" "hostAliases" }}

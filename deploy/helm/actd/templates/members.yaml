@@ -29,7 +29,7 @@ spec:
   template:
     {{- include "actd.pod" (list . "member" .Values.podAnnotations) | nindent 4 }}
       # Covers the preStop hook and all steps of a shutdown (docs/how-to/rolling-restart.md).
-      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 90 }}
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       {{- if or .Values.zones.enabled .Values.topologySpreadConstraints }}
       topologySpreadConstraints:
         {{- if .Values.zones.enabled }}

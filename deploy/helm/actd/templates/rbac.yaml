@@ -1,13 +1,13 @@
 {{- $name := include "actd.fullname" . }}
 {{- $member := list . "member" }}
 {{- $account := include "actd.serviceAccount" $member }}
-{{- if include "actd.unlessFalse" (.Values.serviceAccount).create }}
+{{- if .Values.serviceAccount.create }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ quote $account }}
-  {{- include "actd.metadata" (list . "member" (.Values.serviceAccount | default dict)) | nindent 2 }}
-automountServiceAccountToken: {{ (.Values.serviceAccount).automount | default false }}
+  {{- include "actd.metadata" (list . "member" .Values.serviceAccount) | nindent 2 }}
+automountServiceAccountToken: {{ .Values.serviceAccount.automount }}
 {{- if and (or .Values.backup.enabled .Values.restore.from) (not .Values.backup.existingServiceAccount) }}
 ---
 apiVersion: v1
@@ -15,10 +15,10 @@ kind: ServiceAccount
 metadata:
   name: {{ $name }}-backup
   {{- include "actd.metadata" (list . "backup" (dict "annotations" .Values.backup.serviceAccountAnnotations)) | nindent 2 }}
-automountServiceAccountToken: {{ (.Values.serviceAccount).automount | default false }}
+automountServiceAccountToken: {{ .Values.serviceAccount.automount }}
 {{- end }}
 {{- end }}
-{{- if and (eq (include "actd.zoneSource" .) "node") (include "actd.unlessFalse" (.Values.rbac).create) }}
+{{- if and (eq (include "actd.zoneSource" .) "node") .Values.rbac.create }}
 {{- if eq $account "default" }}
 {{- fail "the members need a ClusterRole to read their zone, which the account default must not get; set serviceAccount.name, or zones.enabled=false" }}
 {{- end }}

@@ -1,8 +1,6 @@
 package io.actd.actors.raft;
 
 import io.actd.actors.applier.Applier;
-import io.actd.actors.peer.PeerMessage;
-import io.actd.protocol.Feature;
 import io.actd.raft.Message;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -18,7 +16,8 @@ final class FollowerBehavior extends RoleBehavior {
 
     FollowerBehavior(ActorContext<RaftNode.Command> context, RaftDriver driver) {
         super(context, driver);
-        this.forwarded = new ForwardedProposals(dependencies.memberId(), dependencies.pending(), this::resend);
+        this.forwarded =
+                new ForwardedProposals(dependencies.memberId(), dependencies.pending(), dependencies.peers()::send);
     }
 
     @Override
@@ -65,13 +64,6 @@ final class FollowerBehavior extends RoleBehavior {
         for (var part : ForwardedProposals.split(batch)) {
             forwarded.onSent(part, driver.nanoTime());
             super.send(part);
-        }
-    }
-
-    /** An older leader recognizes a batch only by its first command, and could append any other part of it twice. */
-    private void resend(PeerMessage.RepeatedProposal repeated) {
-        if (repeated.batchId() == 0 || dependencies.state().members().allows(Feature.REQUESTED_RESEND)) {
-            dependencies.peers().send(repeated);
         }
     }
 }

@@ -8,7 +8,6 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.Change;
 import io.actd.protocol.extension.ChangesRequest;
-import io.actd.protocol.extension.ChangesRequestOrBuilder;
 import io.actd.protocol.extension.ChangesResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.operation.Permissions;
@@ -94,10 +93,8 @@ public record Changes(ChangesRequest request) implements Query {
                 ? history.revisions(
                         after.main(), before.main(), filter, request.getNewestFirst(), Math.min(limit, MAX_REVISIONS))
                 : history.changes(after, before, filter, request.getNewestFirst(), limit);
-        var response = ChangesResponse.newBuilder()
-                .setHeader(state.header(revision))
-                .setCompactRevision(compacted)
-                .setFiltered(hasFilter(request));
+        var response =
+                ChangesResponse.newBuilder().setHeader(state.header(revision)).setCompactRevision(compacted);
         for (var event : page.events()) {
             var change = Change.newBuilder()
                     .setEvent(request.getKeysOnly() ? withoutValues(event) : event)
@@ -115,11 +112,6 @@ public record Changes(ChangesRequest request) implements Query {
             response.setNextPageToken(ByteString.copyFrom(token.array()));
         }
         return response.build();
-    }
-
-    /** Returns whether a request omits some changes of its range. */
-    private static boolean hasFilter(ChangesRequestOrBuilder request) {
-        return request.getDeletesOnly() || request.getExcludePrefixesCount() > 0;
     }
 
     private static Event withoutValues(Event event) {

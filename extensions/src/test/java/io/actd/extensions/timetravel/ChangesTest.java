@@ -105,9 +105,6 @@ class ChangesTest {
 
         var page = page(quiet.clone().setLimit(1));
         assertEquals(bytes("g"), page.getChanges(0).getEvent().getKv().getKey());
-        assertEquals(
-                List.of(true, false),
-                List.of(page.getFiltered(), page(request()).getFiltered()));
         assertEquals(List.of("d/1 * [1, 0, 2]", "d/1 d/* [2, 0, 0]"), summaries(quiet.clone()));
         assertEquals(List.of("d/1 d/* [0, 0, 2]"), summaries(quiet.setDeletesOnly(true)));
     }
