@@ -18,6 +18,7 @@ import io.actd.actors.member.MembershipController;
 import io.actd.actors.supervision.ActorFailedException;
 import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.wal.WalExtension;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -194,8 +195,21 @@ public final class Member {
         var facade = openFiles();
         return enter(Phase.OPENING, command -> switch (command) {
             case FilesOpened opened when exitsWhenOpened -> exit(null);
+            case FilesOpened(var opened) when skipsRelease(opened) -> awaitingUpgrade(facade, opened);
             case FilesOpened(var opened) -> catchingUp(spawnActors(facade, opened));
             case OpenFailed(var cause) -> exit(cause);
+            default -> inAnyPhase(command);
+        });
+    }
+
+    /** Applies no entry and casts no vote until the start protocol knows that the peers have been upgraded too. */
+    private Behavior<Command> awaitingUpgrade(MemberFacade facade, MemberFiles opened) {
+        var cluster = opened.machine().view().members();
+        var loaded = new StartProtocol.LoadedOutdated(
+                cluster.all(), cluster.membership().voters());
+        Objects.requireNonNull(startDriver).tell(new StartDriver.Step(loaded));
+        return enter(Phase.OPENING, command -> switch (command) {
+            case FromStartDriver(StartDriver.Upgrade()) -> catchingUp(spawnActors(facade, opened));
             default -> inAnyPhase(command);
         });
     }
@@ -320,6 +334,14 @@ public final class Member {
         context.pipeToSelf(
                 files, (opened, failure) -> failure == null ? new FilesOpened(opened) : new OpenFailed(failure));
         return facade;
+    }
+
+    /** Returns whether the member has peers, and its data is from before the last release. */
+    private boolean skipsRelease(MemberFiles opened) {
+        if (startDriver == null || config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) return false;
+        var cluster = opened.machine().view().members();
+        var version = cluster.version();
+        return version != null && version.isOutdated() && cluster.all().size() > 1;
     }
 
     private MemberActors spawnActors(MemberFacade facade, MemberFiles opened) {

@@ -81,6 +81,11 @@ final class AddressTable {
         return entry != null && entry.configured;
     }
 
+    /** Returns whether each address has responded or failed at least once. */
+    boolean allHaveOutcomes() {
+        return select(entry -> entry.response == null && entry.error == null).isEmpty();
+    }
+
     /** Returns whether the first request to some learned address has no outcome yet. */
     boolean isAwaitingLearned() {
         return !select(entry -> !entry.configured && entry.inFlight && entry.response == null && entry.error == null)

@@ -111,6 +111,12 @@ public final class Joining implements StartState {
         var address = query.address();
         peers.onResponse(address, rules.incarnationId(address, response));
         if (context.isOwn(response) || rules.whyForeign(address, response) != null) return;
+        if (UpgradeCheck.isOutdated(response)) {
+            if (context.responses().values().stream().noneMatch(UpgradeCheck::isUpgradedAndOpen)) {
+                context.emit(UpgradeCheck.rejectJoin(address));
+            }
+            return;
+        }
         if (response.hasBootstrapping() && bootstrapObstacle() == null) {
             bootstrap.onResponse(query.bootstrapRound(), response);
             if (query.bootstrapRound() != bootstrap.round()) onTick();

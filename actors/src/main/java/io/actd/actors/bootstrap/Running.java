@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import io.actd.actors.bootstrap.StartProtocol.ChangeMembers;
 import io.actd.actors.bootstrap.StartProtocol.Introduce;
+import io.actd.actors.bootstrap.StartProtocol.LoadedOutdated;
 import io.actd.actors.bootstrap.StartProtocol.Query;
 import io.actd.actors.bootstrap.StartProtocol.ReportOtherCluster;
 import io.actd.actors.bootstrap.StartProtocol.Serve;
@@ -61,6 +62,9 @@ final class Running implements StartState {
      */
     private boolean ready;
 
+    /** Set while the member waits to upgrade its store. */
+    private @Nullable UpgradeCheck upgradeCheck;
+
     private boolean serving;
     private @Nullable Long caughtUpNanos;
     private boolean searching = true;
@@ -99,7 +103,14 @@ final class Running implements StartState {
     // ---- requests
 
     @Override
+    public void onLoadedOutdated(LoadedOutdated loaded) {
+        upgradeCheck = new UpgradeCheck(context, memberId, loaded);
+        onTick();
+    }
+
+    @Override
     public void onTick() {
+        if (upgradeCheck != null) upgradeCheck.learnAddresses();
         var member = member();
         var all = context.addresses.all();
         var due = member == null ? all : due(member);
@@ -226,6 +237,9 @@ final class Running implements StartState {
 
     @Override
     public StartState advance() {
+        if (upgradeCheck != null && upgradeCheck.decide(Maps.filterValues(context.responses(), this::isPeer))) {
+            upgradeCheck = null;
+        }
         var member = member();
         if (member == null) return this;
         checkDuplicateBootstrap(member);
@@ -359,6 +373,7 @@ final class Running implements StartState {
     public String notReadyReason() {
         var member = member();
         if (ready) return "";
+        if (upgradeCheck != null) return "the member waits for a majority of the voters to be upgraded";
         if (member == null) return "the member is loading its store";
         if (!member.caughtUp()) return "the member has not caught up with its cluster yet";
         return isReachable(member)

@@ -70,6 +70,9 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
     /** {@link StartProtocol#notReadyReason} has changed. */
     public record NotReady(String reason) implements Report {}
 
+    /** The member may write to its outdated store. */
+    public record Upgrade() implements Report {}
+
     /** The member may serve clients. */
     public record Serve() implements Report {}
 
@@ -237,6 +240,7 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
             case StartProtocol.ChangeMembers(var change) -> member().changeMembers(change, outcome -> {});
             case StartProtocol.ReportOtherCluster(var address) ->
                 member().listener().onEvent(new MemberEvent.OtherIncarnationSeen(List.of(address)));
+            case StartProtocol.Upgrade upgrade -> owner.tell(new Upgrade());
             case StartProtocol.Serve serve -> owner.tell(new Serve());
             case StartProtocol.Warn(var message, var fields) -> {
                 var line = log.atWarn();

@@ -7,12 +7,14 @@ import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.WalMetadata;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,14 @@ public final class StartProtocol {
     /** A member of another incarnation has dialed from these peer URLs. */
     public record Contacted(List<String> peerUrls) implements Event {}
 
+    /**
+     * The member has loaded a store whose cluster version is {@linkplain ServerVersion#isOutdated outdated}, and waits
+     * for {@link Upgrade}.
+     *
+     * @param voters the IDs of those members that vote
+     */
+    public record LoadedOutdated(List<Member> members, Set<Long> voters) implements Event {}
+
     /** A request has arrived. Answer it with {@link #response} afterwards. */
     public record Requested(ClusterInfoRequest request) implements Event {}
 
@@ -92,6 +102,9 @@ public final class StartProtocol {
 
     /** Let the operator know that a second cluster responds at this address. */
     public record ReportOtherCluster(String address) implements Effect {}
+
+    /** Start the actors of the member that has reported {@link LoadedOutdated}. They will write to its files. */
+    public record Upgrade() implements Effect {}
 
     /** Start to serve clients. */
     public record Serve() implements Effect {}
@@ -181,6 +194,7 @@ public final class StartProtocol {
                 if (first) state.onTick();
             }
             case Contacted(var peerUrls) -> dialBack(peerUrls);
+            case LoadedOutdated loaded -> state.onLoadedOutdated(loaded);
             case Requested(var request) -> onRequested(request);
             case Connected(var query) -> state.onConnected(query);
             case Responded(var query, var response) -> {
@@ -218,6 +232,7 @@ public final class StartProtocol {
     public ClusterInfoResponse response(ClusterInfoRequest request) {
         var response = state.response().toBuilder()
                 .setProcessId(context.processId)
+                .setServerVersion(ServerVersion.CURRENT.toString())
                 .addAllDialBackErrors(context.addresses.errors(request.getDialBackUrlsList()::contains));
         var flags = context.flags.mode().processFlags();
         return (flags == null ? response : response.setFlags(flags)).build();

@@ -1,5 +1,6 @@
 package io.actd.actors.bootstrap;
 
+import io.actd.actors.bootstrap.StartProtocol.LoadedOutdated;
 import io.actd.actors.bootstrap.StartProtocol.Query;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
@@ -22,6 +23,8 @@ sealed interface StartState permits Joining, Running {
 
     /** Handles the request of another process. */
     void onRequest(ClusterInfoRequest request);
+
+    default void onLoadedOutdated(LoadedOutdated loaded) {}
 
     default void onConnected(Query query) {}
 

@@ -67,6 +67,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         pipeline.addLast(
                 new FlushConsolidationHandler(FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true),
                 connection);
+        peers.outdated().watch(connection);
         return connection;
     }
 
@@ -116,6 +117,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (!frame.isReadable()) return;
         try {
             var envelope = MessageCodec.parse(frame.nioBuffer());
+            if (envelope.hasAlive() && OutdatedPeers.isOutdated(envelope.getAlive())) {
+                peers.log().warn("outdated", OutdatedPeers.describe(remote));
+                peers.outdated().add(remote);
+                return;
+            }
             var message = MessageCodec.decode(
                     envelope, remote.getMemberId(), peers.self().memberId());
             peers.metrics().received(remote.getMemberId(), frame.readableBytes());

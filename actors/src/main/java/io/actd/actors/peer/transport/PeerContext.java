@@ -18,7 +18,8 @@ record PeerContext(
         PeerMetrics metrics,
         Environment environment,
         RateLimitedLogger log,
-        Semaphore inboundBytes) {
+        Semaphore inboundBytes,
+        OutdatedPeers outdated) {
     long nanoTime() {
         return environment.clock().nanoTime();
     }

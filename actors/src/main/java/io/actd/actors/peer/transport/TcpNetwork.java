@@ -127,6 +127,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         if (error == null && open.context.listener().wasRemoved(sender.getMemberId())) {
             error = Reason.SENDER_REMOVED.text;
         }
+        if (error == null && open.context.outdated().contains(sender)) error = OutdatedPeers.describe(sender);
         if (error == null) {
             open.accept(channel, request);
             return;
@@ -202,7 +203,8 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
                 .build();
         // A longer message would not fit into the heap when it is decoded, logged and applied.
         long inboundBytes = Math.min(Runtime.getRuntime().maxMemory() / 4, 2L * FrameDecoder.MAX_MESSAGE_BYTES);
-        var context = new PeerContext(self, listener, metrics, environment, log, new Semaphore((int) inboundBytes));
+        var context = new PeerContext(
+                self, listener, metrics, environment, log, new Semaphore((int) inboundBytes), new OutdatedPeers());
         var monitoring = new ReachabilityMonitor.Dependencies(cluster, self.memberId(), listener, metrics);
         var reachabilityMonitor = guardian.spawn(
                 Supervision.restartSlowly(ReachabilityMonitor.create(monitoring), environment.failpoints()),

@@ -213,6 +213,9 @@ final class TcpTransport implements PeerTransport {
             if (responder.getMemberId() != memberId || responder.getIncarnationId() != hello.getIncarnationId()) {
                 throw new IllegalArgumentException("another member has responded");
             }
+            if (context.outdated().contains(responder)) {
+                throw new IllegalArgumentException(OutdatedPeers.describe(responder));
+            }
             return PeerConnection.of(channel, responder, type, null, context);
         });
     }

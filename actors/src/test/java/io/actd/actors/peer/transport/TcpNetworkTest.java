@@ -84,6 +84,26 @@ class TcpNetworkTest {
     }
 
     @Test
+    void peerAnnouncesAnOutdatedRelease_isCutOffUntilItRestarts() throws Exception {
+        TcpMember.introduceAll(one, two);
+        assertBothDirections(one, two);
+        var alive = PeerProto.Alive.newBuilder().setVersion("3.7.0+15.actd-0.5.0");
+        two.transport.send(new PeerMessage.Protobuf(2, 1, Envelope.newBuilder().setAlive(alive)));
+
+        one.await(() -> TcpMember.count(one.receiveFailures, 2) > 0); // it has dialed again, and was rejected
+        one.await(() -> {
+            one.transport.send(SampleMessages.chunk(1, 2, 1, 0));
+            return !one.unsent.isEmpty();
+        });
+        assertTrue(one.inbox.isEmpty());
+
+        two.close();
+        two = start(2, two.url);
+        TcpMember.introduceAll(one, two);
+        assertBothDirections(one, two);
+    }
+
+    @Test
     void firstPeer_movesRaftToTheEventLoop() {
         assertTrue(one.raftThread().contains("raft-dispatcher"));
         TcpMember.introduceAll(one, two);
