@@ -54,6 +54,7 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
         throw new ConfigException.Generic(
                 "the embedded store needs the dependency actd-pekko-embedded, and this as the first line of"
                         + " application.conf: include required(classpath(\"actd-embedded.conf\")). A plain include is skipped"
-                        + " if -Dconfig.file names a file without a directory");
+                        + " if -Dconfig.file names a file without a directory. To use another store, remove the"
+                        + " settings under actd.embedded");
     }
 }
