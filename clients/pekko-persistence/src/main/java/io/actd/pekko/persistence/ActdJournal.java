@@ -117,7 +117,7 @@ public final class ActdJournal extends AsyncWriteJournal {
                     }
                     long highest = JournalKeys.sequence(found.getResult(1));
                     if (highest == 0 && batch.previous() == 0) {
-                        return deleter.completeDeleteAll(id).thenCompose(done -> write(batch));
+                        return deleter.deleteRemains(id).thenCompose(done -> write(batch));
                     }
                     throw new ConcurrentModificationException("the journal of " + id + " ends at sequence number "
                             + highest + ", not at " + batch.previous() + ": "

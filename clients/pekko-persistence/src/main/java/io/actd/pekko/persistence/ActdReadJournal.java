@@ -70,6 +70,7 @@ public class ActdReadJournal
     private final JournalKeys keys;
     private final EventReader reader;
     private final KeyFeed feed;
+    private final IdIndexMigration idIndexMigration;
     private final EventAdapters adapters;
     private final EventLoader loader;
     private final SliceQueries slices;
@@ -79,6 +80,7 @@ public class ActdReadJournal
         this.keys = new JournalKeys(shared.prefix());
         this.reader = new EventReader(store, keys, SerializationExtension.get(system));
         this.feed = new KeyFeed(shared.store());
+        this.idIndexMigration = new IdIndexMigration(store, keys, feed);
         this.adapters = adapters;
         this.loader = new EventLoader(store, keys, SerializationExtension.get(system));
         this.slices = new SliceQueries(keys, feed, loader, Persistence.get(system), this::adapt);
@@ -89,7 +91,7 @@ public class ActdReadJournal
      */
     @Override
     public Source<String, NotUsed> currentPersistenceIds() {
-        return feed.current(Keys.prefix(keys.idIndex()), 0).map(this::persistenceId);
+        return afterMigration(feed.current(Keys.prefix(keys.idIndex()), 0).map(this::persistenceId));
     }
 
     /**
@@ -102,13 +104,19 @@ public class ActdReadJournal
      */
     @Override
     public Source<String, NotUsed> currentPersistenceIds(Optional<String> afterId, long limit) {
-        return feed.ids(keys.idIndex(), afterId, limit);
+        return afterMigration(feed.ids(keys.idIndex(), afterId, limit));
     }
 
     /** {@link #currentPersistenceIds()}, followed by new IDs. */
     @Override
     public Source<String, NotUsed> persistenceIds() {
-        return feed.live(Keys.prefix(keys.idIndex()), 0).map(this::persistenceId);
+        return afterMigration(feed.live(Keys.prefix(keys.idIndex()), 0).map(this::persistenceId));
+    }
+
+    private Source<String, NotUsed> afterMigration(Source<String, NotUsed> ids) {
+        return Source.lazyCompletionStage(idIndexMigration::run)
+                .mapMaterializedValue(ready -> NotUsed.getInstance())
+                .flatMapConcat(done -> ids);
     }
 
     private String persistenceId(KeyValue indexEntry) {

@@ -76,6 +76,18 @@ record EventDeleter(AsyncStore store, JournalKeys keys) {
                 .thenCompose(done -> done.succeeded() ? completeDeleteAll(id) : deleteAll(id));
     }
 
+    /**
+     * Deletes what keeps an ID without events from getting its first one. Besides the tags of a deleted entity, that is
+     * the highest sequence number 0, which the first release stored at each recovery.
+     */
+    CompletionStage<@Nullable Void> deleteRemains(String id) {
+        var highest = keys.highest(id);
+        return store.when(highest.hasValue(JournalKeys.hex(0)))
+                .then(Op.delete(highest))
+                .commit()
+                .thenCompose(done -> completeDeleteAll(id));
+    }
+
     /** Deletes the tag entries that remain of a deleted entity. The ID cannot be used again before that. */
     CompletionStage<@Nullable Void> completeDeleteAll(String id) {
         return deleteTagEntries(id, 0, Long.MAX_VALUE, keys.highest(id).isAbsent());

@@ -49,7 +49,7 @@ record EventReader(AsyncStore store, JournalKeys keys, Serialization serializati
     /** Reads the highest sequence number; empty if the entity has none. */
     CompletionStage<Optional<Long>> highest(String id) {
         return store.get(Op.get(keys.highest(id)))
-                .thenApply(found -> found.first().map(JournalKeys::sequence));
+                .thenApply(found -> found.first().map(JournalKeys::sequence).filter(highest -> highest > 0));
     }
 
     /** Reads the first events of a range. The page is empty and the last if a condition fails. */

@@ -77,11 +77,25 @@ record JournalKeys(String prefix) {
         return Keys.prefix(prefix + "journal/" + SliceFilter.idPrefix(entityType));
     }
 
+    /** The events and sequence numbers of all entities. */
+    Keys journals() {
+        return Keys.prefix(prefix + "journal/");
+    }
+
     /** The persistence ID in a key of {@link #entitiesOf}; empty unless the key is that of an atomic write. */
     Optional<String> idOfWrite(Bytes key) {
+        return idBefore("event/", key);
+    }
+
+    /** The persistence ID in a key of {@link #journals}; empty unless the key is a {@link #highest}. */
+    Optional<String> idOfHighest(Bytes key) {
+        return idBefore("highest", key);
+    }
+
+    private Optional<String> idBefore(String suffix, Bytes key) {
         var name = key.toString();
         int end = name.lastIndexOf(SEPARATOR);
-        return name.startsWith(SEPARATOR + "event/", end)
+        return name.startsWith(SEPARATOR + suffix, end)
                 ? Optional.of(name.substring(prefix.length() + "journal/".length(), end))
                 : Optional.empty();
     }
@@ -109,6 +123,11 @@ record JournalKeys(String prefix) {
     /** The prefix of the keys that list the persistence IDs. */
     Bytes idIndex() {
         return Bytes.of(prefix + "journal-id/");
+    }
+
+    /** The marker of {@link IdIndexMigration}. */
+    Keys idIndexComplete() {
+        return Keys.key(prefix + "journal-id-complete");
     }
 
     /** The prefix of all entries of a tag's index. */

@@ -12,6 +12,7 @@
  * PREFIX journal-tag/TAG␀ID␀N    the sequence numbers in that transaction that have the tag,
  *                                and the position of the first
  * PREFIX journal-id/ID           written with the first event
+ * PREFIX journal-id-complete     exists once a query has found no entity that journal-id/ lacks
  * PREFIX snapshot/ID␀N           one snapshot, or the reference to its chunks
  * PREFIX snapshot-chunk/ID␀N/U/B the part of a large snapshot that begins at byte B; U is random for each save
  * </pre>
