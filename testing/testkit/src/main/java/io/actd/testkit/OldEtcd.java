@@ -1,8 +1,6 @@
 package io.actd.testkit;
 
 import java.io.IOException;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The data directories of old etcd versions that {@code testing/old-etcd-fixtures} has written. */
@@ -13,14 +11,7 @@ public final class OldEtcd {
 
     /** Creates {@code dataDir} from the fixture with this name, and returns it. For tests of a top-level module. */
     public static Path unpack(String name, Path dataDir) throws IOException {
-        try (var archive = FileSystems.newFileSystem(ARCHIVE);
-                var paths = Files.walk(archive.getPath(name))) {
-            for (var path : paths.toList()) {
-                Files.copy(
-                        path,
-                        dataDir.resolve(archive.getPath(name).relativize(path).toString()));
-            }
-        }
+        Archives.unzip(ARCHIVE, name, dataDir);
         return dataDir;
     }
 }
