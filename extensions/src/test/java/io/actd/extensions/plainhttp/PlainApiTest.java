@@ -160,6 +160,7 @@ class PlainApiTest {
     @Test
     void valueAboveTheLimit_is413() {
         assertEquals("413 etcdserver: request is too large\n", summary(client.put("large", "x".repeat(2 << 20))));
+        assertEquals("413 etcdserver: request is too large\n", summary(client.put("large", "x".repeat(20 << 20))));
     }
 
     @Test
