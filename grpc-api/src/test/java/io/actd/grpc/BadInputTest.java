@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
+import io.actd.grpc.rpc.FrameValidator;
 import io.actd.protocol.api.PutRequest;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Requests that no gRPC library would send, over a plain HTTP/2 client. All use one connection, and a valid call
@@ -133,6 +136,35 @@ class BadInputTest {
     void garbageInValidFrame_failsToUnmarshal() throws Exception {
         var text = status(put(ByteString.fromInts(0, 0, 0, 0, 3, 0x0a, 0x7f, 1)));
         assertTrue(text.startsWith("13 grpc: error unmarshalling request: "), text);
+    }
+
+    /** A stack overflow in the stage that reads a stream would end the member. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/etcdserverpb.KV/Put", "/etcdserverpb.Lease/LeaseKeepAlive"})
+    void gzipWithManyEmptyMembers_isServed(String path) throws Exception {
+        var message = path.endsWith("Put") ? VALID.drop(5).toArray() : new byte[] {8, 1};
+        var empty = compressed(new byte[0]).drop(5).toArray();
+        var members = new ByteArrayOutputStream();
+        for (int i = 0; i < 90_000; i++) members.write(empty);
+        members.write(compressed(message).drop(5).toArray());
+        var frame = FrameValidator.withPrefix(members.size(), members.toByteArray());
+        frame[0] = 1;
+        for (var response : exchange(chunked(path, ByteString.fromArray(frame)).header("grpc-encoding", "gzip"))) {
+            assertTrue(response.body().length > 0, response.headers()::toString);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void jsonFarAboveTheLimit_getsTheErrorOfTheLimit(boolean withLength) throws Exception {
+        var body = new byte[30_000_000];
+        var publisher = withLength
+                ? HttpRequest.BodyPublishers.ofByteArray(body)
+                : HttpRequest.BodyPublishers.ofByteArrays(List.of(body));
+        var both = exchange(HttpRequest.newBuilder(uri("/v3/kv/put")).POST(publisher));
+        var text = ByteString.fromArray(both.getFirst().body()).utf8String();
+        assertTrue(text.contains("actd: received JSON larger than max"), text);
+        assertEquals(200, both.getLast().statusCode());
     }
 
     @Test

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.GzipInput;
 import io.actd.protocol.extension.DecodedValue;
 import io.actd.protocol.extension.PekkoObject;
 import java.io.DataInputStream;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 
 /**
  * Decodes the events, snapshots and durable states that the module {@code actd-pekko-persistence} stores. It never
@@ -203,7 +203,7 @@ final class PekkoDecoder {
 
     private void decompress(PekkoObject.Builder object) {
         var data = ByteString.newOutput();
-        try (var in = new GZIPInputStream(object.getData().newInput())) {
+        try (var in = new GzipInput(object.getData().newInput())) {
             ByteStreams.limit(in, MAX_DATA_BYTES + 1).transferTo(data);
         } catch (IOException e) {
             if (!object.getTruncated() || !(e instanceof EOFException)) return;

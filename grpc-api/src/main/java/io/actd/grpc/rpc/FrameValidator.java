@@ -1,12 +1,12 @@
 package io.actd.grpc.rpc;
 
 import com.google.common.primitives.Ints;
+import io.actd.protocol.GzipInput;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.GZIPInputStream;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -65,7 +65,7 @@ public final class FrameValidator {
      * Decompresses a message. Stops decompressing at the limit, so that a small message cannot expand into a large one.
      */
     private static byte[] gunzip(byte[] bytes, int offset, int length, int maxBytes) {
-        try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes, offset, length))) {
+        try (var in = new GzipInput(new ByteArrayInputStream(bytes, offset, length))) {
             byte[] plain = in.readNBytes(maxBytes + 1);
             if (plain.length <= maxBytes) return plain;
         } catch (IOException e) {
