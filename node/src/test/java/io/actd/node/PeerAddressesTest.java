@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
@@ -24,6 +25,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -147,6 +149,24 @@ class PeerAddressesTest {
         await(() -> isListening(artery));
         nodes.remove(0).stop();
         assertFalse(isListening(artery));
+    }
+
+    @Test
+    @Tag("slow")
+    void localProcessAnnouncesALongFrameToArtery_isDisconnected() throws Exception {
+        int artery = ports[3];
+        overrides = ConfigFactory.parseMap(Map.of("pekko.remote.artery.bind.port", artery));
+        bootstrap(url("http", 0));
+        overrides = ConfigFactory.empty();
+        add(1, url("http", 1), 0);
+        await(() -> isListening(artery));
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), artery)) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.getOutputStream().write(new byte[] {'A', 'K', 'K', 'A', 1, 0, 0, 0, 0x7f});
+            assertThrows(SocketException.class, () -> {
+                if (socket.getInputStream().read() < 0) throw new SocketException("closed");
+            });
+        }
     }
 
     private static boolean isListening(int port) throws IOException {

@@ -3,6 +3,7 @@ package io.actd.node.server;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.actd.actors.dispatch.EventLoopSetup;
+import io.actd.actors.peer.pekkocluster.ArteryEngines;
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.actors.peer.pekkocluster.PekkoConfig;
 import io.actd.extensions.Url;
@@ -24,7 +25,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.management.javadsl.ReadinessCheckSetup;
-import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 
 /**
  * Configures and creates a member's actor systems.
@@ -109,7 +109,7 @@ record ActorSystemFactory(
     private ActorSystemSetup setup(Config peers) {
         var setup = bootstrap(host.overrides().withFallback(peers), host)
                 .withSetup(new EventLoopSetup())
-                .withSetup(SSLEngineProviderSetup.create(system -> tls.forArtery()));
+                .withSetup(ArteryEngines.setup(tls::forArtery));
         return config.urls().management().isEmpty()
                 ? setup
                 : setup.withSetup(ReadinessCheckSetup.create(system -> List.of(readiness)));

@@ -21,24 +21,29 @@ public final class PekkoConfig {
     static final String ZONE_ROLE = "zone-";
 
     private static final String ARTERY = "pekko.remote.artery.";
+    private static final String HAS_TLS = "actd.peer.artery-tls";
+
+    /** Artery's sockets: the relay's 128 connections, two to each of 32 members, and some that are being closed. */
+    private static final int MAX_CHANNELS = 256;
 
     private PekkoConfig() {}
 
     /**
-     * Returns the settings of an actor system with Artery and Pekko Cluster.
+     * Returns the settings of an actor system with Artery and Pekko Cluster. It also needs {@link ArteryEngines#setup}.
      *
      * @param bind a free port on loopback, to which the peer port relays Artery's connections
      * @param urls peer URLs that lead to this process. The first that Pekko accepts becomes the address of the actor
-     *     system; if it is https, the system needs an {@code SSLEngineProviderSetup}. Without one, the member forms a
-     *     Pekko cluster of its own
+     *     system. Without one, the member forms a Pekko cluster of its own
      * @param onlyTls whether the peer port requires TLS; then Artery's port does, too
      */
     public static Config of(InetSocketAddress bind, List<String> urls, boolean onlyTls) {
         var loopback = new PeerUrl(onlyTls, bind.getAddress().getHostAddress(), bind.getPort());
         var canonical = canonical(urls, onlyTls).orElse(loopback);
         var addresses = Map.of(
-                ARTERY + "transport",
-                canonical.tls() ? "tls-tcp" : "tcp",
+                HAS_TLS,
+                canonical.tls(),
+                "pekko.io.tcp.max-channels",
+                MAX_CHANNELS,
                 ARTERY + "bind.hostname",
                 loopback.uriHost(),
                 ARTERY + "bind.port",
@@ -55,7 +60,7 @@ public final class PekkoConfig {
      * TLS handshake.
      */
     public static Config withSecret() {
-        return ConfigFactory.parseMap(Map.of(ARTERY + "transport", "tls-tcp"));
+        return ConfigFactory.parseMap(Map.of(HAS_TLS, true));
     }
 
     /**
@@ -119,6 +124,6 @@ public final class PekkoConfig {
 
     /** Returns whether Artery requires TLS under these settings. */
     public static boolean arteryHasTls(Config config) {
-        return config.getString(ARTERY + "transport").equals("tls-tcp");
+        return config.getBoolean(HAS_TLS);
     }
 }

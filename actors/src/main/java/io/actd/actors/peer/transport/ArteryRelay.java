@@ -1,5 +1,6 @@
 package io.actd.actors.peer.transport;
 
+import io.actd.actors.peer.pekkocluster.ArteryEngines;
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.actors.peer.pekkocluster.PekkoConfig;
 import io.netty.buffer.Unpooled;
@@ -13,18 +14,12 @@ import java.nio.ByteOrder;
 import java.nio.channels.ClosedChannelException;
 
 /**
- * Forwards Pekko Cluster's connections from the peer port to Artery, which listens on loopback. Artery buffers a frame
- * of any length on any number of connections, so the relay limits both. Data flows in one direction only.
+ * Forwards Pekko Cluster's connections from the peer port to Artery, which listens on loopback. It limits the frames
+ * that it buffers, and the number of connections. Data flows in one direction only.
  */
 final class ArteryRelay {
-    /** A magic number and a stream ID. Each frame then begins with its length in four bytes, little-endian. */
-    static final int PREFACE_BYTES = 5;
-
     /** Each of 32 members opens two, and those of its previous actor system may linger. */
     static final int MAX_CONNECTIONS = 128;
-
-    /** Artery's {@code maximum-frame-size} in {@code peer.conf}. */
-    static final int MAX_FRAME_BYTES = 64 << 10;
 
     private static final int AKKA = 0x414b4b41;
     private static final int PEKK = 0x50454b4b;
@@ -67,7 +62,7 @@ final class ArteryRelay {
     /** Starts to forward whole frames. Event loop only. */
     void attach(Channel inbound, Channel artery) {
         var frames = new LengthFieldBasedFrameDecoder(
-                ByteOrder.LITTLE_ENDIAN, MAX_FRAME_BYTES + Integer.BYTES, 0, Integer.BYTES, 0, 0, true);
+                ByteOrder.LITTLE_ENDIAN, ArteryEngines.MAX_FRAME_BYTES + Integer.BYTES, 0, Integer.BYTES, 0, 0, true);
         inbound.pipeline().addLast(frames, new Forwarder(artery));
         connections.add(inbound);
     }

@@ -2,6 +2,7 @@ package io.actd.actors.peer.transport;
 
 import io.actd.actors.peer.PeerUrl;
 import io.actd.actors.peer.RateLimitedLogger;
+import io.actd.actors.peer.pekkocluster.ArteryEngines;
 import io.actd.actors.peer.transport.HandshakeRejectedException.Reason;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
@@ -235,7 +236,7 @@ final class PeerPort {
             if (suspended && in.readableBytes() > FrameDecoder.SMALL_FRAME_BYTES) {
                 throw new DecoderException("too much data");
             }
-            if (suspended || in.readableBytes() < ArteryRelay.PREFACE_BYTES) return;
+            if (suspended || in.readableBytes() < ArteryEngines.PREFACE_BYTES) return;
             int preface = in.getInt(in.readerIndex());
             if (!secretInTls && (preface == PREFACE || preface == SecretHandshake.PREFACE)) {
                 in.skipBytes(Integer.BYTES);
@@ -254,7 +255,7 @@ final class PeerPort {
                     context.close(); // the peer's Artery connects again
                     return;
                 }
-                var bytes = new byte[ArteryRelay.PREFACE_BYTES];
+                var bytes = new byte[ArteryEngines.PREFACE_BYTES];
                 in.readBytes(bytes);
                 offload(channel, io.blocking, () -> relay.connect(channel, bytes), artery -> {
                     pending.remove(channel);

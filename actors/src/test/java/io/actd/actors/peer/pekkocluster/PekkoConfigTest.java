@@ -17,16 +17,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PekkoConfigTest {
     @ParameterizedTest
     @CsvSource({
-        "http://a:1 https://b:2,        http://a:1,      tcp,     a,         1",
-        "http://etcd_1:1 https://b:2,   https://b:2,     tls-tcp, b,         2",
-        "unix://a:1 :: http://[::1]:3,  http://[::1]:3,  tcp,     [::1],     3",
-        "http://m1.etcd.2024:1,         '',              tcp,     127.0.0.1, 9"
+        "http://a:1 https://b:2,        http://a:1,      false, a,         1",
+        "http://etcd_1:1 https://b:2,   https://b:2,     true,  b,         2",
+        "unix://a:1 :: http://[::1]:3,  http://[::1]:3,  false, [::1],     3",
+        "http://m1.etcd.2024:1,         '',              false, 127.0.0.1, 9"
     })
     void actorSystem_getsTheFirstAddressThatPekkoAccepts(
-            String urls, String announced, String transport, String host, int port) {
+            String urls, String announced, boolean tls, String host, int port) {
         var config = PekkoConfig.of(new InetSocketAddress("127.0.0.1", 9), List.of(urls.split(" ")), false);
         assertEquals(announced, PekkoConfig.arteryUrl(List.of(urls.split(" ")), false));
-        assertEquals(transport, config.getString("pekko.remote.artery.transport"));
+        assertEquals(tls, PekkoConfig.arteryHasTls(config));
         assertEquals(host, config.getString("pekko.remote.artery.canonical.hostname"));
         assertEquals(port, config.getInt("pekko.remote.artery.canonical.port"));
     }

@@ -7,6 +7,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -25,8 +27,9 @@ class ShutdownDeadlineTest {
         try (var peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var config = PekkoConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(), false)
                     .withFallback(ConfigFactory.load());
+            var setup = ActorSystemSetup.create(BootstrapSetup.create(config), ArteryEngines.setup(() -> null));
             var system =
-                    ActorSystem.create(waitingFor(peer.getLocalPort()), "actd", config, DispatcherSelector.blocking());
+                    ActorSystem.apply(waitingFor(peer.getLocalPort()), "actd", setup, DispatcherSelector.blocking());
             try (var neverClosedByThePeer = peer.accept()) {
                 system.terminate();
                 system.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);

@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.MessageLite;
 import io.actd.actors.peer.MessageCodec;
+import io.actd.actors.peer.pekkocluster.ArteryEngines;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
@@ -134,7 +135,7 @@ class PeerPortTest {
         assertClosed(connect(PREFACE, length(FrameDecoder.SMALL_FRAME_BYTES + 1)), idle);
         assertClosed(connect(PREFACE, length(-1)), idle);
         assertClosed(connect(PREFACE, length(0)), idle);
-        assertClosed(connect(arteryFrameOf(ArteryRelay.MAX_FRAME_BYTES + 1)), idle);
+        assertClosed(connect(arteryFrameOf(ArteryEngines.MAX_FRAME_BYTES + 1)), idle);
     }
 
     @ParameterizedTest

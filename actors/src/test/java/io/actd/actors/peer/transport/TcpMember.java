@@ -11,6 +11,7 @@ import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMetrics;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.peer.Reachability;
+import io.actd.actors.peer.pekkocluster.ArteryEngines;
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.actors.peer.pekkocluster.PekkoConfig;
 import io.actd.persistence.environment.Clock;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -126,7 +128,8 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
         var config = FAST.withFallback(PekkoConfig.attributes("z" + id, id == 3 ? "1.0.0" : "1.0.0-rc." + id))
                 .withFallback(PekkoConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(peerUrl), false))
                 .withFallback(ConfigFactory.load());
-        var next = ActorSystem.create(Behaviors.empty(), "actd", config);
+        var setup = ActorSystemSetup.create(BootstrapSetup.create(config), ArteryEngines.setup(() -> null));
+        var next = ActorSystem.create(Behaviors.empty(), "actd", setup);
         created.add(new WeakReference<>(next.classicSystem()));
         return next;
     }
