@@ -68,6 +68,24 @@ class LargeResponseTest {
         server.close();
     }
 
+    @Test
+    void txnWithManyRanges_getsAllItsResponses() {
+        var counts = TxnRequest.newBuilder();
+        for (int i = 0; i < 100; i++)
+            counts.addSuccessBuilder().setRequestRange(ALL.toBuilder().setCountOnly(true));
+        var txn = TxnRequest.newBuilder();
+        txn.addSuccessBuilder().setRequestTxn(counts);
+        txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(bytes("k0"));
+        txn.addSuccessBuilder().setRequestTxn(counts);
+        var response = calls.txn(txn.build());
+        for (int i = 0; i < 100; i++) {
+            var before = response.getResponses(0).getResponseTxn().getResponses(i);
+            var after = response.getResponses(2).getResponseTxn().getResponses(i);
+            assertEquals(KEYS, before.getResponseRange().getCount());
+            assertEquals(KEYS - 1, after.getResponseRange().getCount());
+        }
+    }
+
     /** Leaves so many bytes of a share free. */
     private void exhaust(MemoryBudgets.Budget budget, long freeBytes) {
         var share = server.member().memory().of(budget);

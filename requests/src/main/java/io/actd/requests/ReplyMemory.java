@@ -6,6 +6,7 @@ import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.range.ResponseReader;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -82,11 +83,27 @@ public final class ReplyMemory {
     }
 
     /**
-     * Runs the step that measures a large response. Takes ownership of the reader, which must have this reservation.
+     * Runs the steps that measure a large response. Takes ownership of the reader, which must have this reservation.
      */
     CompletableFuture<ResponseBody> stream(ResponseReader reader, Operation.Work work) {
-        return run(work, () -> StoredBody.of(reader, call)).whenComplete((body, failure) -> {
+        var result = new CompletableFuture<ResponseBody>();
+        measure(reader, work, result);
+        return result.whenComplete((body, failure) -> {
             if (failure != null) reader.close();
+        });
+    }
+
+    /** Measures one range in each turn on the pool, and stops if the client has gone. */
+    private void measure(ResponseReader reader, Operation.Work work, CompletableFuture<ResponseBody> result) {
+        Supplier<Optional<ResponseBody>> step = () -> {
+            if (!reader.measureNext()) return Optional.of(StoredBody.of(reader, call));
+            EtcdError.CANCELED.throwIf(call.isAbandoned());
+            return Optional.empty();
+        };
+        run(work, step).whenComplete((body, failure) -> {
+            if (failure != null) result.completeExceptionally(failure);
+            else if (body.isPresent()) result.complete(body.get());
+            else call.executor(work).execute(() -> measure(reader, work, result));
         });
     }
 }

@@ -241,6 +241,22 @@ class ResponseReaderTest {
     }
 
     @Test
+    void txnWithManyCounts_isMeasuredOneRangeAtATime() {
+        try (var machine = new StateMachineFixture()) {
+            machine.put("k", "v");
+            var txn = TxnRequest.newBuilder();
+            for (int i = 0; i < 200; i++) txn.addSuccess(op(everything().setCountOnly(true)));
+            var response = Operations.locate(machine.state(), new ReadOnlyTxn(txn.build()));
+            assertFalse(response.isSmall());
+            var reader = response.open(MemoryBudgets.unlimited().reserve());
+            int steps = 1;
+            while (reader.measureNext()) steps++;
+            assertEquals(200, steps);
+            assertEquals(response.readAll(), StateMachineFixture.inChunks(reader, 100));
+        }
+    }
+
+    @Test
     void txnThatHasBecomeLong_isNotReadWhole() {
         try (var machine = new StateMachineFixture()) {
             var txn = TxnRequest.newBuilder();

@@ -37,6 +37,9 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
 
     private static final int MAX_POINT_READS = 4;
 
+    /** Counting the keys of a range may take a pass over the index, however few of them are read. */
+    private static final int MAX_SMALL_RANGES = 128;
+
     /**
      * The source of the key-values of one operation. Previous key-values are a range at the point before the change.
      */
@@ -65,8 +68,11 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
     public static boolean isSmall(MvccStore store, List<? extends @Nullable Read> reads) {
         long left = SMALL_BYTES;
         boolean singleKey = false;
+        int ranges = 0;
         for (var read : reads) {
-            if (read == null || read.request().getCountOnly()) continue;
+            if (read == null) continue;
+            if (!read.range().isSingle() && ++ranges > MAX_SMALL_RANGES) return false;
+            if (read.request().getCountOnly()) continue;
             if (!singleKey && read.range().isSingle()) {
                 singleKey = true;
                 continue;

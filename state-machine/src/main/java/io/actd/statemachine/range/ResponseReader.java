@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.read.Encoding;
+import io.actd.persistence.mvcc.read.PagedRange;
 import io.actd.persistence.mvcc.read.ReadTxn;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
@@ -48,10 +49,17 @@ public final class ResponseReader implements AutoCloseable {
     /** The elements of a {@code KeyValue} field. */
     private record KeyValues(int field, RangeScan scan) implements Segment {}
 
+    /** A read whose size is known. */
+    private record Measured(RangeScan scan, PagedRange.Size size) {}
+
     private final DeferredResponse deferred;
     private final MemoryBudgets.Reservation memory;
     private final ReadTxn txn;
     private final ArrayDeque<Segment> remaining = new ArrayDeque<>();
+
+    /** The first of the deferred reads, with null for those that are null. */
+    private final List<@Nullable Measured> measured = new ArrayList<>();
+
     private int maxRecordBytes;
     private long neededBytes;
 
@@ -81,17 +89,49 @@ public final class ResponseReader implements AutoCloseable {
      * @throws IllegalStateException if the response is being read already
      */
     public long prepare() {
-        if (!remaining.isEmpty()) throw new IllegalStateException("the response is being read already");
-        neededBytes = 0;
-        for (var read : deferred.reads()) {
-            neededBytes += OPERATION_BYTES + (read == null ? 0 : read.request().getSerializedSize());
+        boolean unmeasured = true;
+        while (unmeasured) unmeasured = measureNext();
+        try {
+            var segments = new ArrayList<Segment>();
+            long sizeBytes = add(skeleton(), measured.iterator(), segments);
+            reserve(RETAINED_CHUNKS * Math.min(sizeBytes, (long) CHUNK_BYTES + maxRecordBytes));
+            memory.tryResize(neededBytes);
+            remaining.addAll(segments);
+            return sizeBytes;
+        } finally {
+            measured.clear();
         }
-        var segments = new ArrayList<Segment>();
-        long sizeBytes = add(skeleton(), deferred.reads().iterator(), segments);
-        reserve(RETAINED_CHUNKS * Math.min(sizeBytes, (long) CHUNK_BYTES + maxRecordBytes));
-        memory.tryResize(neededBytes);
-        remaining.addAll(segments);
-        return sizeBytes;
+    }
+
+    /**
+     * Does the work of {@link #prepare} for one more range, and returns whether reads are left. A txn may have
+     * thousands of ranges that each take a pass over the index, so its caller should let other work run in between. It
+     * throws as {@link #prepare} does, and then begins again at the first range.
+     */
+    public boolean measureNext() {
+        if (!remaining.isEmpty()) throw new IllegalStateException("the response is being read already");
+        var reads = deferred.reads();
+        if (measured.isEmpty()) neededBytes = 0;
+        try {
+            while (measured.size() < reads.size()) {
+                var read = reads.get(measured.size());
+                neededBytes +=
+                        OPERATION_BYTES + (read == null ? 0 : read.request().getSerializedSize());
+                measured.add(read == null ? null : measure(read));
+                if (read != null && !read.range().isSingle()) break;
+            }
+            if (measured.size() == reads.size()) return false;
+            reserve(0);
+            return true;
+        } catch (RuntimeException e) {
+            measured.clear();
+            throw e;
+        }
+    }
+
+    private Measured measure(Read read) {
+        var scan = new RangeScan(txn, read, this::reserve);
+        return new Measured(scan, scan.measure());
     }
 
     private void reserve(long moreBytes) {
@@ -124,13 +164,13 @@ public final class ResponseReader implements AutoCloseable {
     }
 
     /** Appends the segments of a message in the order of its field numbers, and returns their length. */
-    private long add(Message response, Iterator<@Nullable Read> reads, List<Segment> segments) {
+    private long add(Message response, Iterator<@Nullable Measured> reads, List<Segment> segments) {
         if (response instanceof TxnResponse txnResponse) return addTxn(txnResponse, reads, segments);
         long bytes = addEncoded(response, segments);
         var read = reads.next();
         if (read == null) return bytes;
-        var scan = new RangeScan(txn, read, this::reserve);
-        var size = scan.measure();
+        var scan = read.scan();
+        var size = read.size();
         maxRecordBytes = Math.max(maxRecordBytes, size.maxRecordBytes());
         if (size.fieldBytes() > 0) segments.add(new KeyValues(keyValuesField(response), scan));
         if (response instanceof RangeResponse) {
@@ -148,7 +188,7 @@ public final class ResponseReader implements AutoCloseable {
         };
     }
 
-    private long addTxn(TxnResponse response, Iterator<@Nullable Read> reads, List<Segment> segments) {
+    private long addTxn(TxnResponse response, Iterator<@Nullable Measured> reads, List<Segment> segments) {
         long bytes = addEncoded(response.toBuilder().clearResponses().build(), segments);
         for (var op : response.getResponsesList()) {
             int prefixAt = segments.size();
