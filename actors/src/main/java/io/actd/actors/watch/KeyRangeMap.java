@@ -1,7 +1,6 @@
 package io.actd.actors.watch;
 
 import com.google.common.collect.Ordering;
-import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import java.util.Comparator;
@@ -18,24 +17,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyRangeMap<V> {
     /*
-     * Single keys are in a hash map. Real ranges are in a treap ordered by (start, end); each node knows the highest
-     * end below it, so a search leaves out every subtree that ends before the key. Priorities are a hash of a counter:
-     * the shape depends only on the sequence of calls, so it is deterministic.
+     * Single keys are in a hash map. Real ranges are in an AVL tree ordered by (start, end); each node knows the highest
+     * end below it, so a search leaves out every subtree that ends before the key.
      */
+
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final Ordering<@Nullable ByteString> END_ORDER =
             Ordering.from(ORDER).nullsLast();
 
-    private final Map<ByteString, V> singles = new HashMap<>();
+    private final Map<SingleKey, V> singles = new HashMap<>();
     private @Nullable Node<V> root;
-    private long inserted;
+
+    /** Comparable, so that the hash map stays fast if a client chooses keys with equal hash codes. */
+    private record SingleKey(ByteString bytes) implements Comparable<SingleKey> {
+        @Override
+        public int compareTo(SingleKey other) {
+            return ORDER.compare(bytes, other.bytes);
+        }
+    }
 
     /** A range; a null {@code end} means unbounded. */
     private static final class Node<V> {
         final ByteString start;
         final @Nullable ByteString end;
-        final long priority;
         final V value;
+        int height = 1;
 
         @Nullable
         Node<V> left;
@@ -46,10 +52,9 @@ final class KeyRangeMap<V> {
         @Nullable
         ByteString highestEnd;
 
-        Node(ByteString start, @Nullable ByteString end, long priority, V value) {
+        Node(ByteString start, @Nullable ByteString end, V value) {
             this.start = start;
             this.end = end;
-            this.priority = priority;
             this.value = value;
             this.highestEnd = end;
         }
@@ -61,24 +66,23 @@ final class KeyRangeMap<V> {
 
     /** Returns the value of exactly this range, creating it if absent. */
     V computeIfAbsent(KeyRange range, Supplier<V> make) {
-        if (range.isSingle()) return singles.computeIfAbsent(range.key(), key -> make.get());
+        if (range.isSingle()) return singles.computeIfAbsent(new SingleKey(range.key()), key -> make.get());
         var match = find(range.key(), endOf(range));
         if (match != null) return match.value;
         var value = make.get();
-        long priority = Hashing.murmur3_128().hashLong(inserted++).asLong();
-        root = insert(root, new Node<>(range.key(), endOf(range), priority, value));
+        root = insert(root, new Node<>(range.key(), endOf(range), value));
         return value;
     }
 
     /** Removes exactly this range; nothing happens if it is not there. */
     void remove(KeyRange range) {
-        if (range.isSingle()) singles.remove(range.key());
+        if (range.isSingle()) singles.remove(new SingleKey(range.key()));
         else root = remove(root, range.key(), endOf(range));
     }
 
     /** Visits the value of every range that contains the key. */
     void forEachContaining(ByteString key, Consumer<V> visitor) {
-        var single = singles.get(key);
+        var single = singles.get(new SingleKey(key));
         if (single != null) visitor.accept(single);
         anyContaining(root, key, value -> {
             visitor.accept(value);
@@ -88,7 +92,7 @@ final class KeyRangeMap<V> {
 
     /** Returns whether some range contains the key. */
     boolean covers(ByteString key) {
-        return singles.containsKey(key) || anyContaining(root, key, value -> true);
+        return singles.containsKey(new SingleKey(key)) || anyContaining(root, key, value -> true);
     }
 
     /** Tests the values of the ranges that contain the key in ascending order, until one passes. */
@@ -109,40 +113,69 @@ final class KeyRangeMap<V> {
         return null;
     }
 
-    private static <V> @Nullable Node<V> insert(@Nullable Node<V> tree, Node<V> added) {
+    private static <V> Node<V> insert(@Nullable Node<V> tree, Node<V> added) {
         if (tree == null) return added;
-        if (compare(added.start, added.end, tree) < 0) {
-            var low = insert(tree.left, added);
-            tree.left = null;
-            return merge(low, updateHighestEnd(tree));
-        }
-        var high = insert(tree.right, added);
-        tree.right = null;
-        return merge(updateHighestEnd(tree), high);
+        if (compare(added.start, added.end, tree) < 0) tree.left = insert(tree.left, added);
+        else tree.right = insert(tree.right, added);
+        return balance(tree);
     }
 
     private static <V> @Nullable Node<V> remove(@Nullable Node<V> tree, ByteString start, @Nullable ByteString end) {
         if (tree == null) return null;
         int order = compare(start, end, tree);
-        if (order == 0) return merge(tree.left, tree.right);
+        if (order == 0) return withoutRoot(tree);
         if (order < 0) tree.left = remove(tree.left, start, end);
         else tree.right = remove(tree.right, start, end);
-        return updateHighestEnd(tree);
+        return balance(tree);
     }
 
-    /** Joins two trees. Everything in {@code low} must be below everything in {@code high}. */
-    private static <V> @Nullable Node<V> merge(@Nullable Node<V> low, @Nullable Node<V> high) {
-        if (low == null) return high;
-        if (high == null) return low;
-        if (low.priority > high.priority) {
-            low.right = merge(low.right, high);
-            return updateHighestEnd(low);
+    private static <V> @Nullable Node<V> withoutRoot(Node<V> tree) {
+        var successor = tree.right;
+        if (successor == null) return tree.left;
+        while (successor.left != null) successor = successor.left;
+        successor.right = remove(tree.right, successor.start, successor.end);
+        successor.left = tree.left;
+        return balance(successor);
+    }
+
+    /** Restores the balance of a tree whose subtrees are balanced, and differ in height by at most two. */
+    private static <V> Node<V> balance(Node<V> tree) {
+        var left = tree.left;
+        var right = tree.right;
+        if (left != null && left.height > height(right) + 1) {
+            if (left.right != null && left.right.height > height(left.left)) left = rotateLeft(left, left.right);
+            return rotateRight(tree, left);
         }
-        high.left = merge(low, high.left);
-        return updateHighestEnd(high);
+        if (right != null && right.height > height(left) + 1) {
+            if (right.left != null && right.left.height > height(right.right)) right = rotateRight(right, right.left);
+            return rotateLeft(tree, right);
+        }
+        return update(tree);
     }
 
-    private static <V> Node<V> updateHighestEnd(Node<V> node) {
+    private static <V> Node<V> rotateLeft(Node<V> tree, Node<V> right) {
+        tree.right = right.left;
+        right.left = update(tree);
+        return update(right);
+    }
+
+    private static <V> Node<V> rotateRight(Node<V> tree, Node<V> left) {
+        tree.left = left.right;
+        left.right = update(tree);
+        return update(left);
+    }
+
+    private static int height(@Nullable Node<?> tree) {
+        return tree == null ? 0 : tree.height;
+    }
+
+    /** Returns the most ranges that a search for one range compares. */
+    int height() {
+        return height(root);
+    }
+
+    private static <V> Node<V> update(Node<V> node) {
+        node.height = 1 + Math.max(height(node.left), height(node.right));
         var highest = node.end;
         if (node.left != null) highest = END_ORDER.max(highest, node.left.highestEnd);
         if (node.right != null) highest = END_ORDER.max(highest, node.right.highestEnd);

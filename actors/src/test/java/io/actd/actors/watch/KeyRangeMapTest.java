@@ -5,14 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -86,6 +92,36 @@ class KeyRangeMapTest {
         var hits = new int[1];
         for (int i = 0; i < 10_000; i++) map.forEachContaining(decimal(i), value -> hits[0]++);
         assertEquals(10_000, hits[0]);
+    }
+
+    @Test
+    void rangesInAnyOrder_keepTheTreeBalanced() {
+        var numbers = IntStream.range(0, 1 << 12).boxed().toList();
+        var shuffled = new ArrayList<>(numbers);
+        Collections.shuffle(shuffled, new Random(1));
+        for (var order : List.of(numbers, numbers.reversed(), shuffled)) {
+            var map = new KeyRangeMap<Integer>();
+            order.forEach(i -> map.computeIfAbsent(KeyRange.of(decimal(i), OPEN), () -> i));
+            assertTrue(map.height() <= 17, () -> "height " + map.height());
+            order.stream().skip(16).forEach(i -> map.remove(KeyRange.of(decimal(i), OPEN)));
+            assertTrue(map.height() <= 5, () -> "height " + map.height());
+        }
+    }
+
+    /**
+     * "Aa" and "BB" have the same hash code. Searching a list of these keys for each of them would take many minutes.
+     */
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void manyKeysWithTheSameHashCode_areFound() {
+        var keys = IntStream.range(1 << 17, 1 << 18)
+                .mapToObj(i -> Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB"))
+                .map(ByteString::copyFromUtf8)
+                .toList();
+        assertEquals(keys.getFirst().hashCode(), keys.getLast().hashCode());
+        var map = new KeyRangeMap<ByteString>();
+        keys.forEach(key -> map.computeIfAbsent(KeyRange.of(key, ByteString.EMPTY), () -> key));
+        assertTrue(map.covers(keys.get(77)));
     }
 
     private static ByteString decimal(int number) {

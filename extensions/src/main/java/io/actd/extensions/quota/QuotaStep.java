@@ -17,6 +17,7 @@ import io.actd.statemachine.operation.State;
 import io.actd.statemachine.operation.Writes;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ final class QuotaStep implements ApplyStep {
         Set<ByteString> movedKeys = writes.ops().stream()
                 .filter(RequestOp::hasRequestPut)
                 .map(op -> op.getRequestPut().getKey())
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(() -> new TreeSet<>(QuotaTable.KEY_ORDER)));
         boolean replacesLease = movedKeys.stream()
                 .map(leases::leaseOf)
                 .filter(Objects::nonNull)

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -33,7 +34,7 @@ public final class FairShares {
             .thenComparing(share -> share.charges.last(), OLDEST_FIRST);
 
     private final Map<ByteString, Share> byTenant = new HashMap<>();
-    private final Map<ByteString, Charge> byKey = new HashMap<>();
+    private final Map<ByteString, Charge> byKey = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private long used;
     private long nextNumber;
 

@@ -98,7 +98,7 @@ final class Zone {
     }
 
     private final Name origin;
-    private final Map<ByteString, List<Owner>> byKey = new HashMap<>();
+    private final Map<ByteString, List<Owner>> byKey = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private final Map<Name, Node> nodes = new HashMap<>();
     private final FairShares shares = new FairShares();
     private long bytes;
