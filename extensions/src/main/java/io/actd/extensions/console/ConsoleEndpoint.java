@@ -38,7 +38,7 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
     private static final Logger log = LoggerFactory.getLogger(ConsoleEndpoint.class);
 
     /** Leaves out the paths that are not normalized, which the core redirects. */
-    private static final Pattern PATHS = Pattern.compile("/(ui(/\\w[^/?]*)*/?)?(\\?.*)?");
+    private static final Pattern PATHS = Pattern.compile("/(ui(?:/\\w[^/?]*+)*+/?)?(\\?.*)?");
 
     private static final String DIRECTORY = "ui/";
     private static final Set<String> FILES = Set.of(

@@ -44,6 +44,11 @@ class ConsoleEndpointTest {
     }
 
     @Test
+    void pathWithManySegments_doesNotOverflowTheStack() {
+        assertTrue(new ConsoleEndpoint(server.system()).serves("GET", "/ui" + "/a".repeat(100_000) + "/?b"));
+    }
+
+    @Test
     void consolePage_forbidsOtherHostsInlineCodeAndFraming() throws Exception {
         var page = get("/ui/");
         assertEquals(200, page.statusCode());

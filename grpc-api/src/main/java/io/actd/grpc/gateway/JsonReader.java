@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JsonReader {
     private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES) // a client chooses the names of unknown fields
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
