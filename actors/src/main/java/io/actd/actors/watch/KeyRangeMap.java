@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyRangeMap<V> {
     /*
-     * Single keys are in a hash map. Real ranges are in an AVL tree ordered by (start, end); each node knows the highest
-     * end below it, so a search leaves out every subtree that ends before the key.
+     * Single keys are in a hash map. Real ranges are in an AVL tree ordered by (start, end); each node knows the
+     * highest end below it, so a search leaves out every subtree that ends before the key.
      */
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();

@@ -22,8 +22,9 @@ final class FrameLimitEngine extends ForwardingEngine {
         var starts = new int[length];
         for (int i = 0; i < length; i++) starts[i] = targets[offset + i].position();
         var result = super.unwrap(source, targets, offset, length);
-        for (int i = 0; i < length; i++)
+        for (int i = 0; i < length; i++) {
             check(targets[offset + i].duplicate().flip().position(starts[i]));
+        }
         return result;
     }
 
