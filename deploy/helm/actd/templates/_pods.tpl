@@ -4,7 +4,7 @@
 {{- $component := index . 1 -}}
 metadata:
   labels:
-    {{- merge (include "actd.selector" . | fromYaml) $.Values.podLabels $.Values.commonLabels | toYaml | nindent 4 }}
+    {{- merge (include "actd.selector" . | fromYaml) $.Values.podLabels ($.Values.commonLabels | default dict) | toYaml | nindent 4 }}
   {{- with last . }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
