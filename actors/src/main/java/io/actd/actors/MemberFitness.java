@@ -54,7 +54,7 @@ final class MemberFitness {
     private final long startNanos;
 
     private Measurement.Progress progress = new Measurement.Progress(Set.of());
-    private Measurement.Space space = new Measurement.Space(Set.of(), 0, false);
+    private Measurement.Space space = new Measurement.Space(Set.of(), 0, false, 0);
     private Measurement.@Nullable Damage damage;
     private Verdict verdict = Verdict.INITIAL;
     private CompletableFuture<Outcome> alarmChange = CompletableFuture.completedFuture(null);
@@ -108,7 +108,10 @@ final class MemberFitness {
     private void remember(@Nullable Measurement measurement) {
         switch (measurement) {
             case Measurement.Progress found -> progress = found;
-            case Measurement.Space found -> space = found;
+            case Measurement.Space found -> {
+                space = found;
+                actors.delayMonitor().tell(new DelayMonitor.ExemptLimitMeasured(found.exemptLimitBytes()));
+            }
             case Measurement.Damage found -> damage = found;
             case null -> {}
         }

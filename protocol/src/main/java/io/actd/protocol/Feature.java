@@ -42,7 +42,9 @@ public enum Feature {
      */
     COMPRESSED_VALUES(17, "0.6.0"),
     /** An entry can be exempt from the alarm NOSPACE. */
-    NOSPACE_EXEMPTION(18, "0.6.0");
+    NOSPACE_EXEMPTION(18, "0.6.0"),
+    /** The state limits what the entries that are exempt from NOSPACE may add. */
+    EXEMPT_USAGE(19, "0.7.0");
 
     private final int level;
     private final String since;

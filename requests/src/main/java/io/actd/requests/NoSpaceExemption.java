@@ -2,40 +2,76 @@ package io.actd.requests;
 
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
+import io.actd.actors.api.HealthReport;
+import io.actd.actors.member.MemberApi;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.Exemption;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.InternalRaftRequestOrBuilder;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.protocol.api.TxnResponse;
-import java.util.HashMap;
+import io.actd.statemachine.alarm.ExemptUsage;
+import io.actd.statemachine.operation.State;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Decides which commands a full store still accepts, so that the locks of an application outlast NOSPACE
  * ({@code --nospace-exempt-prefixes}). These are the puts under some prefixes, and the lease grants. Each prefix and
- * the grants have a limit of their own, so that none can use up that of another. Thread-safe.
+ * the grants have a limit of their own, so that none can use up that of another. {@link ExemptUsage} enforces the limit
+ * that an entry carries. Thread-safe.
  */
 final class NoSpaceExemption {
+    private final MemberApi member;
     private final List<ByteString> prefixes;
 
-    /**
-     * The disk space plus the heap that was charged to each prefix, and to the empty one for grants. Guarded by this.
-     */
-    private final Map<ByteString, Long> usedBytes = new HashMap<>();
-
     /** Creates an exemption that covers nothing if there are no prefixes. It ignores empty ones. */
-    NoSpaceExemption(List<String> prefixes) {
+    NoSpaceExemption(MemberApi member, List<String> prefixes) {
+        this.member = member;
         this.prefixes = prefixes.stream()
                 .filter(prefix -> !prefix.isEmpty())
                 .map(ByteString::copyFromUtf8)
                 .toList();
     }
 
+    /**
+     * Marks an entry as exempt if it is covered. That is needed without an alarm too, which may precede it in the log.
+     */
+    void mark(InternalRaftRequest.Builder entry) {
+        if (!covers(entry)) return;
+        var cluster = member.state().members();
+        if (cluster.allows(Feature.EXEMPT_USAGE)) {
+            entry.setExemption(
+                    Exemption.newBuilder().setPrefix(accountOf(entry)).setLimitBytes(limitBytes()));
+        } else if (cluster.allows(Feature.NOSPACE_EXEMPTION)) {
+            entry.setNospaceExempt(true);
+        }
+    }
+
+    static boolean isMarked(InternalRaftRequest entry) {
+        return entry.hasExemption() || entry.getNospaceExempt();
+    }
+
+    /** Returns a marked entry that is charged even if there is no alarm when it is applied. */
+    static InternalRaftRequest forFullStore(InternalRaftRequest entry) {
+        if (!entry.hasExemption()) return entry;
+        return entry.toBuilder()
+                .setExemption(entry.getExemption().toBuilder().setStoreFull(true))
+                .build();
+    }
+
+    /**
+     * Returns whether the account of a marked entry has room for all its puts. This keeps the others out of the log.
+     */
+    boolean hasRoom(InternalRaftRequest entry, State state) {
+        long cost = entry.hasLeaseGrant() ? ExemptUsage.LEASE_BYTES : ExemptUsage.costOf(puts(entry), state);
+        return ExemptUsage.of(state).usedBytes(accountOf(entry), state) + cost <= limitBytes();
+    }
+
     /** Returns whether an entry grants a lease, or puts keys and only under the prefixes. */
-    boolean covers(InternalRaftRequestOrBuilder entry) {
+    private boolean covers(InternalRaftRequestOrBuilder entry) {
         if (prefixes.isEmpty()) return false;
         return entry.hasLeaseGrant()
                 || (puts(entry).findAny().isPresent()
@@ -55,40 +91,30 @@ final class NoSpaceExemption {
                 .flatMap(op -> op.hasRequestPut() ? Stream.of(op.getRequestPut()) : puts(op.getRequestTxn()));
     }
 
-    /** Returns the key in {@link #usedBytes}. A transaction is charged to the prefix of its first put. */
+    /** Returns the prefix that names the account. A transaction is charged to the prefix of its first put. */
     private ByteString accountOf(InternalRaftRequestOrBuilder entry) {
         return puts(entry).findFirst().flatMap(this::prefixOf).orElse(ByteString.EMPTY);
     }
 
     /**
-     * Charges a covered entry for which the store has no space.
-     *
-     * @param bytes the disk space plus the heap that the entry adds
-     * @param limitBytes for all prefixes and the grants together
-     * @return false if the entry would exceed its part of the limit, and so must be rejected
+     * Returns the limit of each account on the member with the least room. A replica and a member that is out of
+     * service for lack of space do not count, because the cluster does without them.
      */
-    synchronized boolean tryCharge(InternalRaftRequestOrBuilder entry, long bytes, long limitBytes) {
-        var account = accountOf(entry);
-        long sum = usedBytes.getOrDefault(account, 0L) + bytes;
-        if (sum > limitBytes / (prefixes.size() + 1)) return false;
-        usedBytes.put(account, sum);
-        return true;
+    private long limitBytes() {
+        var connections = member.connections();
+        var cluster = member.state().members();
+        long totalBytes = connections.healthOf(member.memberId()).measured().getExemptLimitBytes();
+        for (var peer : cluster.all()) {
+            if (!connections.isConnected(peer.getID()) || cluster.isReplica(peer.getID())) continue;
+            var report = connections.healthOf(peer.getID());
+            if (report.measured().hasExemptLimitBytes() && !lacksSpaceToServe(report)) {
+                totalBytes = Math.min(totalBytes, report.measured().getExemptLimitBytes());
+            }
+        }
+        return totalBytes / (prefixes.size() + 1);
     }
 
-    /** Takes back the charge of an entry that has written nothing. */
-    synchronized void refund(InternalRaftRequestOrBuilder entry, long bytes) {
-        usedBytes.computeIfPresent(accountOf(entry), (account, used) -> Math.max(0, used - bytes));
-    }
-
-    /** Begins to count anew, because the store has space again. */
-    synchronized void reset() {
-        usedBytes.clear();
-    }
-
-    /** Returns whether this is the response of a transaction that has put no key, such as one that lost a lock. */
-    static boolean hasPutNothing(Message response) {
-        return response instanceof TxnResponse txn
-                && txn.getResponsesList().stream()
-                        .noneMatch(op -> op.hasResponsePut() || !hasPutNothing(op.getResponseTxn()));
+    private static boolean lacksSpaceToServe(HealthReport report) {
+        return report.problems().stream().anyMatch(problem -> problem.error() == EtcdError.MEMBER_NO_SPACE);
     }
 }

@@ -37,9 +37,6 @@ import java.util.function.Supplier;
 final class Proposer {
     private static final int AUTH_ATTEMPTS = 10;
 
-    /** The exempt commands of all members may add one part in this many of the heap for the state. */
-    private static final int EXEMPT_DIVISOR = 4;
-
     private final MemberApi member;
     private final RequestLimits limits;
     private final NoSpaceExemption exemption;
@@ -58,7 +55,7 @@ final class Proposer {
     Proposer(MemberApi member, RequestSettings settings, Executor encoding) {
         this.member = member;
         this.limits = settings.limits();
-        this.exemption = new NoSpaceExemption(settings.exemptPrefixes());
+        this.exemption = new NoSpaceExemption(member, settings.exemptPrefixes());
         this.encoding = encoding;
     }
 
@@ -139,11 +136,8 @@ final class Proposer {
         private final CallSteps steps;
         private final LogAdmission.Permit permit;
         private final int attempt;
-        private final InternalRaftRequest entry;
+        private InternalRaftRequest entry;
         private Cost cost = Cost.LOOKUP;
-
-        /** What the exemption was charged for the command. */
-        private long exemptBytes;
 
         /** The time that the applier spent on the command, even if it rejected it; -1 until then. */
         private long applyNanos = -1;
@@ -168,9 +162,7 @@ final class Proposer {
                     && member.state().members().allows(Feature.EXTENSIONS)) {
                 built.setClientHash(call.client().toString().hashCode());
             }
-            if (exemption.covers(built) && member.state().members().allows(Feature.NOSPACE_EXEMPTION)) {
-                built.setNospaceExempt(true); // also without an alarm, because one may precede it in the log
-            }
+            exemption.mark(built);
             member.state().proposals().prepare(built, asSent, call.requestId());
             this.entry = built.build();
             // The fields that only actd adds do not count, so that the limit admits the same requests as in etcd.
@@ -184,7 +176,7 @@ final class Proposer {
          * acknowledged the end of the alarm, so this one catches up before it rejects anything.
          */
         void checkSpace() {
-            if (entry.getNospaceExempt() && useExemption()) {
+            if (NoSpaceExemption.isMarked(entry) && useExemption()) {
                 submit();
                 return;
             }
@@ -220,25 +212,14 @@ final class Proposer {
         /** Returns whether the store is full, and the exemption has taken over the cost of the command. */
         private boolean useExemption() {
             estimateCost();
-            if (fits() && !member.state().alarms().any(AlarmType.NOSPACE)) {
-                exemption.reset();
-                return false;
-            }
-            long bytes = cost.spaceBytes() + cost.heapBytes();
-            long totalBytes = member.memory().of(Budget.STATE).limitBytes() / EXEMPT_DIVISOR;
-            int members = member.state().members().all().size();
-            if (!exemption.tryCharge(entry, bytes, totalBytes / members)) return false;
-            exemptBytes = bytes;
+            boolean full = !fits() || member.state().alarms().any(AlarmType.NOSPACE);
+            if (!full || !exemption.hasRoom(entry, call.state())) return false;
+            entry = NoSpaceExemption.forFullStore(entry);
             cost = Cost.LOOKUP;
             return true;
         }
 
-        /**
-         * Completes the call. A client that waits for a lock repeats its attempt, so that must not use up the
-         * exemption.
-         */
         private void succeed(Message response) {
-            if (exemptBytes > 0 && NoSpaceExemption.hasPutNothing(response)) exemption.refund(entry, exemptBytes);
             steps.complete(call.body(response));
         }
 
@@ -319,7 +300,6 @@ final class Proposer {
                             && !entry.getHeader().getUsername().isEmpty()) {
                         retry();
                     } else {
-                        if (exemptBytes > 0 && applyNanos >= 0) exemption.refund(entry, exemptBytes);
                         steps.completeExceptionally(new RequestException(error, detail));
                     }
                 }
@@ -348,6 +328,7 @@ final class Proposer {
             encoding.execute(() -> steps.run(() -> {
                 var again = new Proposal(asSent, call, steps, permit, attempt + 1);
                 again.cost = cost;
+                if (entry.getExemption().getStoreFull()) again.entry = NoSpaceExemption.forFullStore(again.entry);
                 again.submit();
             }));
         }

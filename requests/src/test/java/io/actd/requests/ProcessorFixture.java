@@ -40,6 +40,7 @@ import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.UserAddOptions;
+import io.actd.protocol.peer.PeerProto.Health;
 import io.actd.requests.scheduler.Client;
 import io.actd.requests.scheduler.Flow;
 import io.actd.requests.scheduler.Requester;
@@ -182,6 +183,7 @@ abstract class ProcessorFixture {
         await(
                 "the cluster version",
                 () -> member.state().members().version() != null && member.pendingProposals() == 0);
+        await("the first measurement of the space", () -> ownReport().hasExemptLimitBytes());
         memberClock.setPaused(true);
         var settings = new RequestSettings(
                 ServerVersion.ETCD,
@@ -192,6 +194,10 @@ abstract class ProcessorFixture {
                 exemptPrefixes);
         processor = new RequestProcessor(
                 system, member, settings, /* passwords= */ null, new RequestMetrics() {}, List.of(new Listener()));
+    }
+
+    Health ownReport() {
+        return member.connections().healthOf(member.memberId()).measured();
     }
 
     @AfterEach

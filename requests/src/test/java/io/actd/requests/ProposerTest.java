@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
@@ -155,6 +156,19 @@ class ProposerTest extends ProcessorFixture {
             call(alarm.setAction(AlarmRequest.AlarmAction.DEACTIVATE));
             call(put("lock/a", 0));
         }
+    }
+
+    @Test
+    void heapIsFarOverItsLimit_nothingIsExempt() {
+        exemptPrefixes = List.of("lock/");
+        start();
+        memory.of(Budget.STATE).measureWith(() -> STATE_BYTES * 5 / 4);
+        await("a lower limit", () -> {
+            memberClock.advance(Duration.ofMillis(50));
+            return ownReport().getExemptLimitBytes() == 0;
+        });
+        assertFails(EtcdError.NO_SPACE, send(put("lock/a", 0)));
+        assertFails(EtcdError.NO_SPACE, send(LeaseGrantRequest.newBuilder().setTTL(60)));
     }
 
     @Test

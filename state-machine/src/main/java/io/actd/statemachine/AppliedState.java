@@ -22,6 +22,7 @@ import io.actd.raft.SnapshotMetadata;
 import io.actd.raft.invariant.Invariant;
 import io.actd.statemachine.StateMachine.Options;
 import io.actd.statemachine.alarm.AlarmTable;
+import io.actd.statemachine.alarm.ExemptUsage;
 import io.actd.statemachine.auth.AuthChecks;
 import io.actd.statemachine.auth.AuthTable;
 import io.actd.statemachine.auth.SimpleTokens;
@@ -53,6 +54,7 @@ final class AppliedState implements State {
     final MvccStore store;
     final LeaseTable leases;
     final AlarmTable alarms;
+    final ExemptUsage exemptUsage;
     final ClusterTable cluster;
 
     final ConsistentIndex consistentIndex;
@@ -106,6 +108,7 @@ final class AppliedState implements State {
         this.appliedRevision = store.revision();
         this.cluster = new ClusterTable(backend, options.version());
         this.alarms = new AlarmTable(backend);
+        this.exemptUsage = new ExemptUsage(backend);
         this.consistentIndex = new ConsistentIndex(backend);
 
         this.auth = new AuthTable(
@@ -115,7 +118,7 @@ final class AppliedState implements State {
         if (backend.get(Bucket.META, CORRUPT) != null) {
             backend.damage().markCorrupt("it was marked as corrupt before this start");
         }
-        for (var table : List.of(leases, cluster, alarms, auth)) tables.put(table.getClass(), table);
+        for (var table : List.of(leases, cluster, alarms, exemptUsage, auth)) tables.put(table.getClass(), table);
         for (var extension : options.extensions()) {
             var table = extension.load(new StateExtension.Source(backend, this, options, environment));
             steps.addAll(extension.applySteps());
@@ -155,7 +158,7 @@ final class AppliedState implements State {
         var caller = check(command, entry);
         return applyFrom(0, entry, passed -> {
             RequestException.throwIfError(blockingAlarm(command, entry));
-            return apply(evaluate(command, passed, caller));
+            return apply(exemptUsage.charging(evaluate(command, passed, caller), entry, this));
         });
     }
 
@@ -187,7 +190,7 @@ final class AppliedState implements State {
 
     private @Nullable EtcdError blockingAlarm(Command command, InternalRaftRequest entry) {
         var alarm = alarms.check(command.policy().blockedBy());
-        return alarm == EtcdError.NO_SPACE && entry.getNospaceExempt() ? null : alarm;
+        return alarm == EtcdError.NO_SPACE && (entry.getNospaceExempt() || entry.hasExemption()) ? null : alarm;
     }
 
     /** Runs the steps from this position on, each around the next, and the command inside the last. */

@@ -51,6 +51,7 @@ public final class Commands {
             InternalRaftRequest.UNIX_MILLIS_FIELD_NUMBER,
             InternalRaftRequest.CLIENT_HASH_FIELD_NUMBER,
             InternalRaftRequest.NOSPACE_EXEMPT_FIELD_NUMBER,
+            InternalRaftRequest.EXEMPTION_FIELD_NUMBER,
             InternalRaftRequest.PUT_OPTIONS_FIELD_NUMBER);
 
     private Commands() {}

@@ -249,6 +249,7 @@ public final class StateMachine implements AutoCloseable {
                 entry.getClientHash(),
                 v2Entry == null ? entry.getCommandCase() : CommandCase.COMMAND_NOT_SET,
                 () -> state.execute(command, entry));
+        state.exemptUsage.onApplied(entry, state);
         for (var table : state.extensionTables) table.onApplied(state, entry);
         return result;
     }

@@ -5,6 +5,7 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.raft.Membership;
 import io.actd.statemachine.alarm.AlarmTable;
+import io.actd.statemachine.alarm.ExemptUsage;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.lease.LeaseTable;
@@ -125,6 +126,11 @@ public final class StateView {
     /** Returns the alarms of the current store. Do not keep the result. */
     public AlarmTable alarms() {
         return current.alarms;
+    }
+
+    /** Returns what exempt commands have added to the current store while it was full. Do not keep the result. */
+    public ExemptUsage exemptUsage() {
+        return current.exemptUsage;
     }
 
     /** Returns the current users, roles and permissions. */

@@ -1,8 +1,5 @@
 package io.actd.statemachine;
 
-import io.actd.protocol.api.RequestHeader;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static io.actd.statemachine.StateMachineFixture.command;
 import static io.actd.statemachine.StateMachineFixture.grantCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,6 +14,7 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.Entry;
@@ -27,6 +25,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members of several versions, and with several flags, apply one log. */
 class UpgradeTest {
@@ -130,6 +130,8 @@ class UpgradeTest {
     void featuresOfTheLastRelease_coverOnlyTheFieldsThatItKnows() {
         var released = ServerVersion.OLDEST_PEER;
         var allowed = InternalRaftRequest.getDescriptor().getFields().stream()
+                .filter(field -> field.getNumber() != InternalRaftRequest.EXEMPTION_FIELD_NUMBER
+                        || released.has(Feature.EXEMPT_USAGE))
                 .filter(field -> field.getContainingOneof() == null
                         || released.has(Feature.of(InternalRaftRequest.CommandCase.forNumber(field.getNumber()))))
                 .map(field -> field.getNumber())

@@ -41,6 +41,9 @@ public final class DelayMonitor extends AbstractTimerBehavior<DelayMonitor.Comma
     /** This member's problems have changed, so its peers should get a report at once. */
     public record Announce() implements Command {}
 
+    /** The member has measured what the commands that are exempt from NOSPACE may add to it. */
+    public record ExemptLimitMeasured(long bytes) implements Command {}
+
     private record Tick(long dueNanos) implements Command {}
 
     /** What the monitor uses of its member. The consumer must not block. */
@@ -58,6 +61,9 @@ public final class DelayMonitor extends AbstractTimerBehavior<DelayMonitor.Comma
     private final Clock clock;
     private final DelaySampler delays;
     private double spread;
+
+    /** Negative until it is measured. */
+    private long exemptLimitBytes = -1;
 
     /** Creates the behavior, which must run on {@code actd.health-dispatcher}. */
     public static Behavior<Command> create(Dependencies dependencies) {
@@ -79,9 +85,16 @@ public final class DelayMonitor extends AbstractTimerBehavior<DelayMonitor.Comma
         switch (command) {
             case Reported(long peer, var health) -> delays.onReport(peer, health, clock.nanoTime());
             case Announce() -> announce(clock.nanoTime());
+            case ExemptLimitMeasured(long bytes) -> onExemptLimit(bytes);
             case Tick(long dueNanos) -> onTick(dueNanos, clock.nanoTime());
         }
         return this;
+    }
+
+    private void onExemptLimit(long bytes) {
+        boolean urgent = exemptLimitBytes < 0 || bytes < exemptLimitBytes;
+        exemptLimitBytes = bytes;
+        if (urgent) announce(clock.nanoTime());
     }
 
     private void schedule(long delayNanos) {
@@ -103,6 +116,7 @@ public final class DelayMonitor extends AbstractTimerBehavior<DelayMonitor.Comma
                 .setStarting(status.phase().compareTo(Phase.SERVING) < 0)
                 .setCommitIndex(member.status().commitIndex())
                 .setAppliedIndex(member.state().appliedIndex());
+        if (exemptLimitBytes >= 0) measured.setExemptLimitBytes(exemptLimitBytes);
         return new HealthReport(measured.build(), status.fitness().problems());
     }
 

@@ -16,8 +16,11 @@ public sealed interface Measurement {
      * @param problems the limits that are exceeded now
      * @param missingBytes the disk space that must be freed to have room to spare; 0 if there is such room
      * @param hasRoom whether the heap and the quota have room to spare
+     * @param exemptLimitBytes what the commands that are exempt from NOSPACE may add together, including what they have
+     *     added
      */
-    record Space(Set<Problem> problems, long missingBytes, boolean hasRoom) implements Measurement {}
+    record Space(Set<Problem> problems, long missingBytes, boolean hasRoom, long exemptLimitBytes)
+            implements Measurement {}
 
     /**
      * Whether a store has damage that only a snapshot can repair.

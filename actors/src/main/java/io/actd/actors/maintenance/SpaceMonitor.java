@@ -58,6 +58,12 @@ public final class SpaceMonitor {
     /** The heap is full once it exceeds its limit by one part in this many. */
     private static final int OVERDRAFT_DIVISOR = 4;
 
+    /** The commands that are exempt from NOSPACE may add one part in this many of the disk reserve. */
+    private static final int EXEMPT_RESERVE_DIVISOR = 8;
+
+    /** A record is in the WAL, in the store, and in a file that the storage engine is rewriting. */
+    private static final int COPIES_ON_DISK = 3;
+
     /** A small backend quota needs room for a large request instead, up to half of the quota. */
     private static final long LARGE_REQUEST_BYTES = 2 << 20;
 
@@ -79,7 +85,7 @@ public final class SpaceMonitor {
             MemberApi member, MemberConfig config, Storage storage, Consumer<Measurement> onMeasured) {
         return Behaviors.<Tick>withTimers(timers -> {
             var monitor = new SpaceMonitor(member, config, storage);
-            timers.startSingleTimer(new Tick(), INTERVAL);
+            timers.startSingleTimer(new Tick(), Duration.ZERO); // no write is exempt before it has measured
             return Behaviors.receiveMessage(tick -> {
                 monitor.freeSpace();
                 var disk = fullerDisk(storage.disk(), config);
@@ -121,7 +127,27 @@ public final class SpaceMonitor {
         if (freeHeapBytes < -heap.limitBytes() / OVERDRAFT_DIVISOR) problems.add(Problem.FULL_HEAP);
         if (member.state().maintenance().exceedsQuota(1)) problems.add(Problem.QUOTA);
         boolean hasRoom = freeHeapBytes >= heap.limitBytes() / SPARE_DIVISOR && quotaHasRoom();
-        return new Measurement.Space(problems, Math.max(disk.missingFor(0), snapshotBytes), hasRoom);
+        return new Measurement.Space(
+                problems, Math.max(disk.missingFor(0), snapshotBytes), hasRoom, exemptLimitBytes(disk));
+    }
+
+    /**
+     * Returns what the commands that are exempt from NOSPACE may add together. That is a part of the heap and of the
+     * disk reserve, or less if these are in use already, for example because the alarm was disarmed again and again.
+     */
+    private long exemptLimitBytes(DiskSpace disk) {
+        var heap = member.memory().of(Budget.STATE);
+        long limit = heap.limitBytes() / OVERDRAFT_DIVISOR;
+        long room = heap.limitBytes() + limit - heap.usedBytes();
+        if (disk.reserveBytes() > 0) {
+            limit = Math.min(limit, disk.reserveBytes() / EXEMPT_RESERVE_DIVISOR);
+            room = Math.min(room, (disk.usableBytes() - bytesToFlush()) / COPIES_ON_DISK);
+        }
+        return Math.clamp(member.state().exemptUsage().totalBytes() + room, 0, limit);
+    }
+
+    private long bytesToFlush() {
+        return LevelDbBackend.spaceToWriteBytes(member.state().store().space().sizeBytes()) + UNFLUSHED_BYTES;
     }
 
     /** Returns the free space that the member needs to follow the log at its current rate. */
@@ -130,7 +156,7 @@ public final class SpaceMonitor {
         long recentBytes = Math.max(0, store.writtenBytes() - writtenBytes);
         writtenBytes = store.writtenBytes();
         if (member.serviceStatus().fitness().has(Problem.FULL_DISK)) return MIN_BYTES_TO_CATCH_UP;
-        return LevelDbBackend.spaceToWriteBytes(store.sizeBytes()) + UNFLUSHED_BYTES + WRITES_AHEAD * recentBytes;
+        return bytesToFlush() + WRITES_AHEAD * recentBytes;
     }
 
     private boolean quotaHasRoom() {

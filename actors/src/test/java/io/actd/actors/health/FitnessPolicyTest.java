@@ -211,7 +211,7 @@ class FitnessPolicyTest {
         var voters = voters(words, peers);
         var found = voters.own().problems();
         boolean hasRoom = !found.contains(Problem.LOW_HEAP) && !found.contains(Problem.QUOTA);
-        var space = new Measurement.Space(found, found.contains(Problem.LOW_DISK) ? 1 : 0, hasRoom);
+        var space = new Measurement.Space(found, found.contains(Problem.LOW_DISK) ? 1 : 0, hasRoom, 0);
         boolean alarmed = words.contains("alarmed");
         var own = new FitnessPolicy.Own(
                 role, 3, found, space, alarmed, alarmed, found.contains(Problem.DAMAGED_TABLE) ? 1 : -1);
