@@ -29,7 +29,7 @@ final class ElectCommand extends ClientCommand {
             observe();
             throw CommandException.error("elect: observer lost");
         }
-        try (var session = new Session(client(), TTL_SECONDS)) {
+        try (var session = new Session(client(), TTL_SECONDS, /* hasCommand= */ false)) {
             var request = CampaignRequest.newBuilder()
                     .setName(bytes(args.get(0)))
                     .setValue(bytes(args.get(1)))
@@ -37,9 +37,9 @@ final class ElectCommand extends ClientCommand {
                     .build();
             var elected = session.acquire(ElectionGrpc.getCampaignMethod(), request);
             var own = session.read(elected.getLeader().getKey());
-            session.markAcquired();
+            session.hold(own.getKvs(0));
             printResponse(own);
-            session.awaitExpiry();
+            session.awaitEnd();
         }
         throw CommandException.error("elect: session expired");
     }

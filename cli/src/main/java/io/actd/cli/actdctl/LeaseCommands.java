@@ -162,7 +162,13 @@ final class LeaseCommands extends CommandGroup {
                 if (once) return;
                 var ttl = Duration.ofSeconds(first.getTTL());
                 Thread.sleep(ttl.dividedBy(3));
-                Session.keepAlive(client().settings(), id, ttl, this::print, () -> false);
+                Session.keepAlive(
+                        client().settings(),
+                        id,
+                        ttl,
+                        ttl.dividedBy(3),
+                        (response, sentNanos) -> print(response),
+                        () -> false);
             }
             if (once) throw new CommandException(LOST, "etcdserver: requested lease not found");
             println("lease " + hex(id) + " expired or revoked.");

@@ -18,12 +18,17 @@ import picocli.CommandLine.Option;
             "",
             "Holds the lock until interrupted, or until COMMAND exits. COMMAND"
                     + " gets ETCD_LOCK_KEY and ETCD_LOCK_REV in its"
-                    + " environment, and actdctl exits with its status. If the lock's"
-                    + " session expires meanwhile, actdctl prints a"
-                    + " warning, and fails even if COMMAND succeeds."
+                    + " environment, and actdctl exits with its status.",
+            "",
+            "If actdctl is interrupted or cannot renew the lock, it ends COMMAND and"
+                    + " its children before the lock can pass on. The exit status is then"
+                    + " 128 plus the number of the signal, or " + LockCommand.LOCK_LOST + " if the lock was lost."
         },
         footer = {"", "Example:", "  actdctl lock backup -- ./backup --all"})
 final class LockCommand extends ClientCommand {
+    /** No status of a command is mistaken for it, because those above 128 are reported as 255. */
+    static final int LOCK_LOST = 250;
+
     private static final int BY_SIGNAL = 128;
 
     @Option(names = "--ttl", description = "TTL of the lock's session, in seconds (default 10)")
@@ -33,7 +38,7 @@ final class LockCommand extends ClientCommand {
     void run() throws InterruptedException {
         if (args.isEmpty()) throw badArguments("lock takes a lock name argument and an optional command to execute");
         requireFormat("simple", "json", "protobuf", "fields");
-        try (var session = new Session(client(), ttlSeconds)) {
+        try (var session = new Session(client(), ttlSeconds, args.size() > 1)) {
             lock(session);
         }
     }
@@ -45,16 +50,14 @@ final class LockCommand extends ClientCommand {
                 .build();
         var own =
                 session.read(session.acquire(LockGrpc.getLockMethod(), request).getKey());
-        session.markAcquired();
+        session.hold(own.getKvs(0));
         if (args.size() > 1) {
-            var warning = session.expiry().thenRun(() -> printError("Warning: the command no longer holds the lock"));
-            exitStatus = execute(own.getKvs(0));
-            if (exitStatus == 0 && warning.isDone()) throw CommandException.error("session expired");
+            exitStatus = execute(session, own.getKvs(0));
             return;
         }
         withSharedOutput(new GetCommand()).print(own);
         flush();
-        session.awaitExpiry();
+        session.awaitEnd();
         throw CommandException.error("session expired");
     }
 
@@ -67,12 +70,14 @@ final class LockCommand extends ClientCommand {
         }
     }
 
-    private int execute(KeyValue lock) throws InterruptedException {
+    private int execute(Session session, KeyValue lock) throws InterruptedException {
         try {
             var process = new ProcessBuilder(args.subList(1, args.size())).inheritIO();
             process.environment().put("ETCD_LOCK_KEY", lock.getKey().toStringUtf8());
             process.environment().put("ETCD_LOCK_REV", Long.toString(lock.getCreateRevision()));
-            int code = process.start().waitFor();
+            int code = new LockedProcess(session)
+                    .run(process)
+                    .orElseThrow(() -> new CommandException(LOCK_LOST, "session expired, so the command was stopped"));
             unlock(lock);
             if (code != 0) printError("Error: exit status " + code);
             return code > BY_SIGNAL ? 255 : code;

@@ -428,7 +428,7 @@ class ActdctlTest {
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void lockSessionExpiresWhileTheCommandRuns_fails() throws Exception {
+    void lockLeaseIsRevokedWhileTheCommandRuns_stopsTheCommand() throws Exception {
         var key = directory.resolve("key");
         var script = "echo $ETCD_LOCK_KEY >%s; while [ -e %1$s ]; do sleep 0.1; done".formatted(key);
         var err = System.err;
@@ -441,9 +441,8 @@ class ActdctlTest {
             while (!holder.isDone() && key.toFile().length() == 0) Thread.sleep(10);
             var lease = Files.readString(key).strip().substring("l3/".length());
             assertEquals(0, tool.run("lease", "revoke", lease).exitCode());
-            while (!errors.toString(StandardCharsets.UTF_8).contains("no longer holds the lock")) Thread.sleep(10);
-            Files.delete(key);
-            assertEquals(1, holder.get(60, TimeUnit.SECONDS));
+            assertEquals(LockCommand.LOCK_LOST, holder.get(60, TimeUnit.SECONDS));
+            assertTrue(errors.toString(StandardCharsets.UTF_8).contains("the command was stopped"));
         } finally {
             System.setErr(err);
             Files.deleteIfExists(key);

@@ -95,8 +95,8 @@ class ReconnectTest {
         var keepAlives =
                 respond(LeaseGrpc.getLeaseKeepAliveMethod(), NO_LEADER, LeaseKeepAliveResponse.getDefaultInstance());
         try (var client = new RpcClient(settings(start(), ""));
-                var session = new Session(client, 600)) {
-            session.awaitExpiry();
+                var session = new Session(client, 600, false)) {
+            session.awaitEnd();
         }
         assertEquals(2, keepAlives.get());
     }
