@@ -142,6 +142,7 @@ public enum EtcdError {
     // time travel and undo, only in actd
     TIME_COMPACTED(130, 11, "actd: the history of that time has been compacted"),
     TIME_UNKNOWN(131, 11, "actd: that time is before the cluster began to record times"),
+    TIME_INEXACT(200, 9, "actd: the revision at that time is not known exactly"),
     INVALID_REQUEST(132, 3, "actd: invalid request"),
     UNDO_CONFLICT(133, 10, "actd: the range has changed since the preview, so nothing was undone"),
     UNDO_TOO_LARGE(134, 9, "actd: the undo is too large"),

@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import com.google.protobuf.ByteString;
 import io.actd.cli.actdctl.ClientCommand.Range;
 import io.actd.cli.actdutl.BackupState;
 import io.actd.cli.backup.Backup;
@@ -77,7 +78,7 @@ final class BackupHistory implements History {
     }
 
     @Override
-    public Keys keys(@Nullable PointInTime at, List<Range> ranges) {
+    public Keys keys(@Nullable PointInTime at, List<Range> ranges, List<ByteString> ignored) {
         var point = find(at);
         var file = new MessageFile<>(KeyValue.parser());
         results.add(file);

@@ -93,7 +93,9 @@ final class ChangesCommand extends ClientCommand {
         }
         var event = change.getEvent();
         var shown = event.getType() == Event.EventType.DELETE ? event.getPrevKv() : event.getKv();
-        var time = change.getUnixMillis() == 0 ? "-" : PointInTime.exactText(change.getUnixMillis());
+        var time = change.getUnixMillis() == 0
+                ? "-"
+                : PointInTime.periodText(change.getUnixMillis(), change.getPrecisionMillis());
         var summary = change.getSummary();
         if (summary.getCreated() + summary.getUpdated() + summary.getDeleted() > 1) {
             println(event.getKv().getModRevision() + " " + time + " PREFIX " + GoText.quote(summary.getPrefix()) + " "

@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import com.google.protobuf.ByteString;
 import io.actd.cli.actdctl.ClientCommand.Range;
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.PointInTime;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +30,8 @@ record ClusterHistory(ClientCommand command) implements History {
     private static final int KEYS_PER_RANGE = 32;
 
     @Override
-    public Keys keys(@Nullable PointInTime at, List<Range> ranges) {
-        long revision = at == null ? header(ranges.getFirst()).getRevision() : revision(at, false);
+    public Keys keys(@Nullable PointInTime at, List<Range> ranges, List<ByteString> ignored) {
+        long revision = at == null ? header(ranges.getFirst()).getRevision() : revision(at, ranges, ignored, false);
         Function<RangeRequest, RangeResponse> pages = request -> {
             try {
                 return page(request);
@@ -76,35 +78,56 @@ record ClusterHistory(ClientCommand command) implements History {
     public long changes(
             ChangesRequest request, @Nullable PointInTime from, @Nullable PointInTime to, Consumer<Change> action) {
         var period = request.toBuilder();
-        if (from != null) period.setAfterRevision(revision(from, false));
-        if (to != null) period.setToRevision(revision(to, false));
+        if (from != null) period.setAfterRevision(bound(from, RevisionsAtTime::earliest));
+        if (to != null) period.setToRevision(bound(to, RevisionsAtTime::latest));
         return History.readPages(page -> call(ExtensionGrpc.getChangesMethod(), page), period, action)
                 .getCompactRevision();
     }
 
-    /** Returns the revision that the cluster had at a point. */
-    long revision(PointInTime at, boolean serializable) {
+    /** Returns one end of a period. If its time is inexact, the period is widened, so that it lacks no change. */
+    private long bound(PointInTime at, ToLongFunction<RevisionsAtTime> outer) {
+        if (!(at instanceof PointInTime.Time(var time))) return revision(at, List.of(), List.of(), false);
+        var candidates = revisionsAt(time, false);
+        if (!candidates.isExact()) {
+            ClientCommand.printError("The changes of the revisions " + (candidates.earliest() + 1) + " to "
+                    + candidates.latest() + " may be outside the period. The cluster has not recorded whether they came"
+                    + " before or after " + PointInTime.exactText(time.toEpochMilli()) + ".");
+        }
+        return outer.applyAsLong(candidates);
+    }
+
+    /**
+     * Returns a revision at which the keys of some ranges were as they were at a point.
+     *
+     * @param ignored the prefixes of the keys that do not matter
+     * @throws CommandException if the cluster cannot tell the state of these keys at that time
+     */
+    long revision(PointInTime at, List<Range> ranges, List<ByteString> ignored, boolean serializable) {
         return switch (at) {
             case PointInTime.Revision known -> {
                 if (known.revision() < 1) throw CommandException.badArguments("the first revision of a store is 1");
                 yield known.revision();
             }
-            case PointInTime.Time known -> revisionAt(known.time(), serializable);
+            case PointInTime.Time known ->
+                revisionsAt(known.time(), serializable)
+                        .exactFor(
+                                ranges,
+                                ignored,
+                                page -> call(
+                                        ExtensionGrpc.getChangesMethod(),
+                                        page.toBuilder()
+                                                .setSerializable(serializable)
+                                                .build()));
         };
     }
 
-    private long revisionAt(Instant time, boolean serializable) {
+    private RevisionsAtTime revisionsAt(Instant time, boolean serializable) {
         var request = RevisionAtRequest.newBuilder()
                 .setUnixMillis(time.toEpochMilli())
-                .setSerializable(serializable);
+                .setSerializable(serializable)
+                .setAllowInexact(true);
         try {
-            var response = call(ExtensionGrpc.getRevisionAtMethod(), request.build());
-            if (response.getPrecisionMillis() > 0) {
-                ClientCommand.printError("Warning: using revision " + response.getRevision()
-                        + ", which may lack the writes of the last " + response.getPrecisionMillis() + " ms before "
-                        + PointInTime.exactText(time.toEpochMilli()));
-            }
-            return response.getRevision();
+            return RevisionsAtTime.of(time, call(ExtensionGrpc.getRevisionAtMethod(), request.build()));
         } catch (RpcException e) {
             if (e.code() != Code.UNIMPLEMENTED) throw e;
             throw CommandException.error(

@@ -58,8 +58,8 @@ final class DiffCommand extends ClientCommand {
         boolean toLatest = compared.size() < 2 || compared.getLast().equals(new PointInTime.Revision(0));
         var ranges = Range.ofPrefixes(args);
         try (var history = backup.open(this)) {
-            var before = history.keys(compared.getFirst(), ranges);
-            var after = history.keys(toLatest ? null : compared.getLast(), ranges);
+            var before = history.keys(compared.getFirst(), ranges, filter.excludedPrefixes());
+            var after = history.keys(toLatest ? null : compared.getLast(), ranges, filter.excludedPrefixes());
             filter.merge(before.keyValues(), after.keyValues(), this::printDifference);
         }
     }

@@ -8,6 +8,7 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeRequest.SortOrder;
 import io.actd.protocol.api.RangeRequest.SortTarget;
 import io.actd.protocol.api.RangeResponse;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -99,8 +100,9 @@ final class GetCommand extends ClientCommand {
     RangeRequest request() {
         var request = requestWithoutRevision();
         if (at.isEmpty()) return request.setRevision(revision).build();
-        return request.setRevision(
-                        new ClusterHistory(this).revision(PointInTime.parse("--at", at), request.getSerializable()))
+        var keys = List.of(new Range(request.getKey(), request.getRangeEnd()));
+        var point = PointInTime.parse("--at", at);
+        return request.setRevision(new ClusterHistory(this).revision(point, keys, List.of(), request.getSerializable()))
                 .build();
     }
 

@@ -1,5 +1,6 @@
 package io.actd.cli.actdctl;
 
+import com.google.protobuf.ByteString;
 import io.actd.cli.actdctl.ClientCommand.Range;
 import io.actd.cli.common.PointInTime;
 import io.actd.protocol.extension.Change;
@@ -17,11 +18,15 @@ sealed interface History extends AutoCloseable permits ClusterHistory, BackupHis
     /** The key-values of one revision in ascending order. They can be read until the history is closed. */
     record Keys(long revision, Iterator<KeyValue> keyValues) {}
 
-    /** Returns the keys of disjoint, ascending ranges. */
-    Keys keys(@Nullable PointInTime at, List<Range> ranges);
+    /**
+     * Returns the keys of disjoint, ascending ranges. Fails if their state at that time is not known exactly.
+     *
+     * @param ignored the prefixes of the keys whose state need not be exact
+     */
+    Keys keys(@Nullable PointInTime at, List<Range> ranges, List<ByteString> ignored);
 
     /**
-     * Passes the changes between two points to {@code action}.
+     * Passes the changes between two points to {@code action}, including those that may lie between them.
      *
      * @param request has the range, the filters, the order and a positive limit for all pages together
      * @param from null to begin with the oldest change that is available

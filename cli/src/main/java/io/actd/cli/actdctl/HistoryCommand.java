@@ -86,7 +86,7 @@ final class HistoryCommand extends ClientCommand {
                         + ", or its history was compacted. " + BackupOptions.ADVICE);
                 return;
             }
-            print(change, 0);
+            print(change, 0, 0);
             revision = change.getModRevision() - 1;
         }
     }
@@ -96,7 +96,7 @@ final class HistoryCommand extends ClientCommand {
         printWithTimes(saved, key, null);
         if (printed < limit && !deletesOnly) {
             var request = RangeRequest.newBuilder().setKey(key).build();
-            saved.range(saved.find(null).startOfChanges(), request).getKvsList().forEach(kv -> print(kv, 0));
+            saved.range(saved.find(null).startOfChanges(), request).getKvsList().forEach(kv -> print(kv, 0, 0));
         }
         if (!existed) {
             printError("This series of the backup has no " + (deletesOnly ? "deletion" : "version") + " of "
@@ -115,18 +115,22 @@ final class HistoryCommand extends ClientCommand {
                 .setDeletesOnly(deletesOnly)
                 .setLimit(limit);
         return history.changes(
-                request.build(), null, to, change -> print(change.getEvent().getKv(), change.getUnixMillis()));
+                request.build(),
+                null,
+                to,
+                change -> print(change.getEvent().getKv(), change.getUnixMillis(), change.getPrecisionMillis()));
     }
 
-    private void print(KeyValue change, long unixMillis) {
+    private void print(KeyValue change, long unixMillis, long precisionMillis) {
         existed = true;
         boolean deleted = change.getVersion() == 0;
         if (deletesOnly && !deleted) return;
         printed++;
-        var time = unixMillis == 0 ? "" : ", " + PointInTime.exactText(unixMillis);
+        var time = unixMillis == 0 ? "" : ", " + PointInTime.periodText(unixMillis, precisionMillis);
         if (format().equals("json")) {
             var json = GoJson.object(change, false);
             if (unixMillis != 0) json.put("unix_millis", unixMillis);
+            if (precisionMillis != 0) json.put("precision_millis", precisionMillis);
             println(deleted ? json.put("deleted", true) : json);
         } else if (deleted) {
             println("revision " + change.getModRevision() + ", deleted" + time);

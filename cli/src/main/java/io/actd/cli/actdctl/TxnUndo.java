@@ -65,7 +65,7 @@ final class TxnUndo implements AutoCloseable {
             (event.getType() == Event.EventType.DELETE ? deletes : puts)
                     .add(event.toBuilder().setPrevKv(current).build());
         });
-        var live = new ClusterHistory(command).keys(null, ranges);
+        var live = new ClusterHistory(command).keys(null, ranges, List.of());
         try (var progress = new ProgressBar("comparing", Unit.KEYS, 0)) {
             filter.merge(old.keyValues(), live.keyValues(), (earlier, later) -> {
                 changes.compare(earlier, later);

@@ -105,7 +105,7 @@ final class UndoCommand extends ClientCommand {
         var point = PointInTime.parse("--to", to);
         try (var history = backup.open(this)) {
             if (history instanceof ClusterHistory cluster && ranges.size() == 1 && !filter.isSet() && !allowProtected) {
-                execute(planOnServer(ranges.getFirst(), cluster.revision(point, false)));
+                execute(planOnServer(ranges.getFirst(), cluster.revision(point, ranges, List.of(), false)));
             } else {
                 undoWithTransactions(history, point, ranges);
             }
@@ -160,7 +160,7 @@ final class UndoCommand extends ClientCommand {
         var series = history instanceof BackupHistory saved
                 ? " --series " + saved.find(point).series().name()
                 : "";
-        var old = history.keys(point, ranges);
+        var old = history.keys(point, ranges, filter.excludedPrefixes());
         try (var undo = new TxnUndo(this, flags().timeoutOr(DEFAULT_TIMEOUT))) {
             var preview = undo.plan(old, ranges, filter, limit, allowProtected);
             var changes = undo.changes();

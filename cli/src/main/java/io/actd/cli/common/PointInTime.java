@@ -74,6 +74,11 @@ public sealed interface PointInTime {
                 + String.format(Locale.ROOT, ".%03d", Math.floorMod(unixMillis, 1000));
     }
 
+    /** Writes the time of a change, or {@code EARLIEST..LATEST} if it may be up to {@code precisionMillis} earlier. */
+    static String periodText(long unixMillis, long precisionMillis) {
+        return (precisionMillis == 0 ? "" : exactText(unixMillis - precisionMillis) + "..") + exactText(unixMillis);
+    }
+
     /** Writes a time in a form that {@link #parse} can read. */
     static String text(Instant time) {
         return DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss")

@@ -86,9 +86,14 @@ public final class AsyncStore {
         return toStage(rpc.compact(revision), Function.identity());
     }
 
-    /** {@link Store#revisionAt}. */
+    /** {@link Store#revisionAt(Instant)}. */
     public CompletionStage<Long> revisionAt(Instant time) {
-        return toStage(rpc.timeTravel.revisionAt(time), Function.identity());
+        return toStage(rpc.timeTravel.revisionAt(time, null), Function.identity());
+    }
+
+    /** {@link Store#revisionAt(Instant, Keys)}. */
+    public CompletionStage<Long> revisionAt(Instant time, Keys keys) {
+        return toStage(rpc.timeTravel.revisionAt(time, keys), Function.identity());
     }
 
     /** {@link Store#changes}. */

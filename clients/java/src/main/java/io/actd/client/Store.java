@@ -189,9 +189,21 @@ public final class Store implements AutoCloseable {
      *
      * @throws CompactedException if that revision has been compacted
      * @throws StoreException with status {@code OUT_OF_RANGE} if the cluster did not record times yet
+     * @throws InexactTimeException if several revisions may have been current then. {@link #revisionAt(Instant, Keys)}
+     *     fails less often
      */
     public long revisionAt(Instant time) {
-        return await(rpc.timeTravel.revisionAt(time));
+        return await(rpc.timeTravel.revisionAt(time, null));
+    }
+
+    /**
+     * Like {@link #revisionAt(Instant)}, but returns a revision at which only these keys must be as they were at that
+     * time. It needs the permission to read them.
+     *
+     * @throws InexactTimeException if the cluster cannot tell whether a change to one of them came before that time
+     */
+    public long revisionAt(Instant time, Keys keys) {
+        return await(rpc.timeTravel.revisionAt(time, keys));
     }
 
     /**

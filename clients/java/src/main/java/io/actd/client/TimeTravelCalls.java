@@ -7,29 +7,59 @@ import io.actd.protocol.extension.RevisionAtRequest;
 import io.actd.protocol.extension.RevisionAtResponse;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The RPCs RevisionAt, Changes and Undo as futures, which complete on a network thread. */
 record TimeTravelCalls(ActiveCalls calls) {
-    CompletableFuture<Long> revisionAt(Instant time) {
+    /** @param keys those whose state must be exact; null if the revision itself must be */
+    CompletableFuture<Long> revisionAt(Instant time, @Nullable Keys keys) {
         var request = RevisionAtRequest.newBuilder()
                 .setUnixMillis(time.toEpochMilli())
+                .setAllowInexact(true)
                 .build();
-        return calls.call(
-                ExtensionGrpc.getRevisionAtMethod(), request, RevisionAtResponse::getRevision, Idempotency.READ_ONLY);
+        return calls.call(ExtensionGrpc.getRevisionAtMethod(), request, Function.identity(), Idempotency.READ_ONLY)
+                .thenCompose(answer -> requireExact(time, keys, answer));
+    }
+
+    private CompletableFuture<Long> requireExact(Instant time, @Nullable Keys keys, RevisionAtResponse answer) {
+        long earliest = answer.getRevision();
+        if (answer.getPrecisionMillis() == 0) return CompletableFuture.completedFuture(earliest);
+        // A member that names no latest revision leaves all later ones possible.
+        long latest = answer.getLatestRevision() == 0 ? answer.getHeader().getRevision() : answer.getLatestRevision();
+        var differs = keys == null
+                ? CompletableFuture.completedFuture(true)
+                : hasChange(
+                        changesRequest(keys, earliest, latest).setKeysOnly(true).setLimit(1));
+        return differs.thenApply(inexact -> {
+            if (inexact) throw new InexactTimeException(time, earliest, latest);
+            return earliest;
+        });
+    }
+
+    private CompletableFuture<Boolean> hasChange(ChangesRequest.Builder request) {
+        return calls.call(ExtensionGrpc.getChangesMethod(), request.build(), Function.identity(), Idempotency.READ_ONLY)
+                .thenCompose(page ->
+                        page.getChangesCount() > 0 || page.getNextPageToken().isEmpty()
+                                ? CompletableFuture.completedFuture(page.getChangesCount() > 0)
+                                : hasChange(request.setPageToken(page.getNextPageToken())));
     }
 
     CompletableFuture<List<TimedChange>> changes(Keys keys, long afterRevision, long toRevision) {
-        var request = ChangesRequest.newBuilder()
+        return remainingChanges(changesRequest(keys, afterRevision, toRevision), new ArrayList<>());
+    }
+
+    private static ChangesRequest.Builder changesRequest(Keys keys, long afterRevision, long toRevision) {
+        return ChangesRequest.newBuilder()
                 .setKey(ProtoConverter.bytes(keys.from()))
                 .setRangeEnd(ProtoConverter.bytes(keys.end()))
                 .setAfterRevision(afterRevision)
                 .setToRevision(toRevision);
-        return remainingChanges(request, new ArrayList<>());
     }
 
     private CompletableFuture<List<TimedChange>> remainingChanges(
@@ -39,7 +69,10 @@ record TimeTravelCalls(ActiveCalls calls) {
         return call.thenCompose(page -> {
             for (var change : page.getChangesList()) {
                 var time = change.getUnixMillis() == 0 ? null : Instant.ofEpochMilli(change.getUnixMillis());
-                all.add(new TimedChange(ProtoConverter.change(change.getEvent()), time));
+                all.add(new TimedChange(
+                        ProtoConverter.change(change.getEvent()),
+                        time,
+                        Duration.ofMillis(change.getPrecisionMillis())));
             }
             if (page.getNextPageToken().isEmpty()) return CompletableFuture.completedFuture(List.copyOf(all));
             if (request.getToRevision() == 0) {

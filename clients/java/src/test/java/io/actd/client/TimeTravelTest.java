@@ -8,6 +8,8 @@ import io.actd.testkit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -84,6 +86,28 @@ class TimeTravelTest {
             assertEquals("1", store.get("a").orElseThrow().asString());
             assertTrue(app.get("app/outside").isPresent());
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void timesBeforeThousandsOfWrites_areExactForTheirKeysOrRefused() {
+        var revisions = new LinkedHashMap<Instant, Long>();
+        for (int i = 0; i < 4400; i++) {
+            long revision = root.put("busy", "v");
+            var time = betweenWrites();
+            if (i < 200) revisions.put(time, revision);
+        }
+        var refused = new ArrayList<Instant>();
+        revisions.forEach((time, revision) -> {
+            try {
+                assertEquals(revision, root.revisionAt(time, Keys.prefix("busy")));
+            } catch (InexactTimeException e) {
+                assertTrue(e.earliestRevision() <= revision && revision <= e.latestRevision(), e.getMessage());
+                assertEquals(e.earliestRevision(), app.revisionAt(time, Keys.prefix("app/")));
+                refused.add(time);
+            }
+        });
+        assertThrows(InexactTimeException.class, () -> root.revisionAt(refused.getFirst()));
     }
 
     @Test

@@ -12,7 +12,8 @@ import java.time.Instant;
 
 /**
  * Returns the revision that was current at a time; for a future time, the current one. Fails with
- * {@link EtcdError#TIME_COMPACTED} or {@link EtcdError#TIME_UNKNOWN} if that revision cannot be read or is not known.
+ * {@link EtcdError#TIME_COMPACTED} or {@link EtcdError#TIME_UNKNOWN} if that revision cannot be read or is not known,
+ * and with {@link EtcdError#TIME_INEXACT} if there are several candidates and the request does not allow that.
  */
 public record RevisionAt(RevisionAtRequest request) implements Query, UserOperation {
     @Override
@@ -35,15 +36,22 @@ public record RevisionAt(RevisionAtRequest request) implements Query, UserOperat
         long revision = state.store().revision();
         var response = RevisionAtResponse.newBuilder().setHeader(state.header(revision));
         int ended = TimeSpan.countEnded(spans, millis);
-        if (millis >= nowMillis && ended == spans.size()) return Result.of(response.setRevision(revision));
+        if (millis >= nowMillis && ended == spans.size()) {
+            return Result.of(response.setRevision(revision).setLatestRevision(revision));
+        }
         if (ended > 0 && spans.get(ended - 1).revision() >= compacted) {
             var found = spans.get(ended - 1);
             // The earliest time at which a later revision may have been written.
             long next = ended < spans.size() ? spans.get(ended).firstMillis() : found.lastMillis();
-            if (next <= millis && found.revision() < recorded.getLast().revision()) {
-                response.setPrecisionMillis(millis - next + 1);
-            }
-            return Result.of(response.setRevision(found.revision()));
+            // The last write of the next span is certainly later. Without such a span, the rest has a wrong clock.
+            long last = ended < spans.size()
+                    ? spans.get(ended).revision() - 1
+                    : recorded.getLast().revision();
+            response.setRevision(found.revision()).setLatestRevision(found.revision());
+            if (next > millis || last <= found.revision()) return Result.of(response);
+            EtcdError.TIME_INEXACT.throwIf(
+                    !request.getAllowInexact(), "it is one from " + found.revision() + " to " + last);
+            return Result.of(response.setLatestRevision(last).setPrecisionMillis(millis - next + 1));
         }
         var oldest = spans.stream()
                 .filter(span -> span.revision() >= compacted)

@@ -184,15 +184,20 @@ final class RevisionTimes implements Table {
     }
 
     /** Returns the time by which a revision was written, or 0 if it is unknown. */
-    synchronized long millisOf(long revision) {
+    long millisOf(long revision) {
+        return spanOf(revision).lastMillis();
+    }
+
+    /** Returns the period in which a revision was written. Its times are 0 if they are unknown. */
+    synchronized TimeSpan spanOf(long revision) {
         for (var chunk : chunks.reversed()) {
             if (revision <= chunk.afterRevision) continue;
             for (var span : chunk.spans) {
-                if (revision <= span.revision()) return span.lastMillis();
+                if (revision <= span.revision()) return span;
             }
             break;
         }
-        return 0;
+        return new TimeSpan(0, 0, revision);
     }
 
     static RevisionTimes of(State state) {

@@ -45,8 +45,10 @@ class RevisionTimesTest {
     private Outcome ask(long millis) {
         return Operations.read(
                 machine.state(),
-                new RevisionAt(
-                        RevisionAtRequest.newBuilder().setUnixMillis(millis).build()));
+                new RevisionAt(RevisionAtRequest.newBuilder()
+                        .setUnixMillis(millis)
+                        .setAllowInexact(true)
+                        .build()));
     }
 
     private RevisionAtResponse at(long millis) {
@@ -98,6 +100,9 @@ class RevisionTimesTest {
                 .mapToObj(i -> at(START + 50 + i * 97))
                 .toList();
         for (int i = 0; i < before.size(); i++) {
+            assertTrue(
+                    before.get(i).getLatestRevision() >= 52 + i * 97L,
+                    before.get(i).toString());
             long missing = 52 + i * 97L - before.get(i).getRevision();
             assertTrue(
                     missing >= 0 && missing <= before.get(i).getPrecisionMillis() && missing < 16,
@@ -182,10 +187,23 @@ class RevisionTimesTest {
                         .takeWhile(time -> time <= asked - answer.getPrecisionMillis())
                         .count();
                 assertTrue(writes >= due, () -> (due - writes) + " writes are missing from " + answer);
+                long possible = times.stream().takeWhile(time -> time <= asked).count();
+                assertTrue(answer.getLatestRevision() - 1 >= possible, () -> "too few candidates in " + answer);
                 assertTrue(times.get(writes - 1) <= asked, () -> "a later write is in " + answer);
             }
             if (disorderMillis < 1000) assertEquals(0, at(pause).getPrecisionMillis());
         }
+    }
+
+    @Test
+    void inexactAnswer_isAnErrorUnlessTheRequestAllowsIt() {
+        putAt(START);
+        putAt(START + CENTURY);
+        putAt(START + 1000);
+        var request = RevisionAtRequest.newBuilder().setUnixMillis(START + 500).build();
+        assertEquals(
+                new Outcome.Failure(EtcdError.TIME_INEXACT, "it is one from 2 to 3"),
+                Operations.read(machine.state(), new RevisionAt(request)));
     }
 
     @Test

@@ -101,10 +101,14 @@ function Compacted({ revision }) {
   </div>`;
 }
 
-/** Returns the revision at a time, which may be NaN or in the future: 0, which a request takes as no bound. */
-async function revisionAt(unixMillis) {
+/**
+ * Returns the revision at a time, which may be NaN or in the future: 0, which a request takes as no bound.
+ * Of several candidates it returns the last for the end of a period, and else the first, so that the period lacks no change.
+ */
+async function revisionAt(unixMillis, isEnd) {
   if (!(unixMillis < Date.now())) return 0;
-  return (await call('actd/revision-at', { unix_millis: unixMillis, serializable: true })).revision;
+  const answer = await call('actd/revision-at', { unix_millis: unixMillis, serializable: true, allow_inexact: true });
+  return isEnd && answer.precision_millis ? answer.latest_revision ?? 0 : answer.revision;
 }
 
 /** `filter` has fields of a Changes request. without(prefix) is the link that also leaves out that prefix. */
@@ -115,7 +119,7 @@ function Timeline({ scope, from, to, filter, without }) {
       if (/compacted|before the cluster/.test(error.message)) return 0;
       throw error;
     }),
-    to_revision: await revisionAt(to),
+    to_revision: await revisionAt(to, true),
   }), []);
   const isFiltered = filter.deletes_only || filter.exclude_prefixes.length > 0;
   const request = { ...rangeFields(scope.range), ...bounds.data, ...filter, newest_first: true, by_revision: true, limit: PAGE_SIZE, serializable: true };
@@ -155,13 +159,14 @@ function JournalWrite({ kv, entity, when, otherKeys, children }) {
 }
 
 /** One entry of the timeline. The changes of a revision that has several are loaded only on request. */
-function Revision({ change: { event, unix_millis, summary = {} }, scope, filter, onUndo }) {
+function Revision({ change: { event, unix_millis, precision_millis, summary = {} }, scope, filter, onUndo }) {
   const [open, setOpen] = useState(false);
   const revision = event.kv.mod_revision;
   const before = String(BigInt(revision) - 1n);
-  const undoButton = (label, target) => html`<button onClick=${() => onUndo({ ...target, revision: before, unixMillis: unix_millis })}>${label}</button>`;
+  const undoButton = (label, target) => html`<button onClick=${() => onUndo({ ...target, revision: before, unixMillis: precision_millis ? undefined : unix_millis })}>${label}</button>`;
   const undoAll = scope.range.end && undoButton('Undo all since', scope);
-  const when = html`<time>${unix_millis ? time(unix_millis) : 'Time unknown'}</time>`;
+  const period = () => `Between ${time(unix_millis - precision_millis)} and ${time(unix_millis)}`;
+  const when = html`<time>${precision_millis ? period() : unix_millis ? time(unix_millis) : 'Time unknown'}</time>`;
   if (changedKeys(summary) <= 1) return html`<li class="card"><${Change} event=${event} when=${when} undoButton=${undoButton}>${undoAll}<//></li>`;
 
   const folder = folderOf(fromBase64(summary.prefix));

@@ -39,7 +39,7 @@ export function Maintenance() {
 /** Fixes the revision before the user confirms it. */
 async function planCompaction(amount, unit) {
   const revision = unit === 'revision' ? amount
-    : Number((await call('actd/revision-at', { unix_millis: Math.max(1, Math.round(Date.now() - amount * UNIT_MILLIS[unit])) })).revision);
+    : Number((await call('actd/revision-at', { unix_millis: Math.max(1, Math.round(Date.now() - amount * UNIT_MILLIS[unit])), allow_inexact: true })).revision);
   const { header, compact_revision = 0 } = await call('actd/changes', { ...rangeFields(prefixRange('')), limit: 1, keys_only: true });
   if (revision > Number(header.revision)) throw new Error(`The newest revision is ${count(header.revision)}.`);
   if (revision <= Number(compact_revision)) throw new Error(`The history before revision ${count(compact_revision)} is already compacted.`);
