@@ -1,12 +1,11 @@
 package io.actd.cli.actdutl;
 
-import java.util.function.Consumer;
-import io.actd.cli.common.PointInTime;
 import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.RestorePoint;
 import io.actd.cli.backup.SavedSnapshot;
 import io.actd.cli.backup.SeriesReader;
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.PointInTime;
 import io.actd.cli.common.ProgressBar;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.node.extension.Extensions;
@@ -22,6 +21,7 @@ import io.actd.statemachine.StateView;
 import io.actd.statemachine.restore.StoreBuilder;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +69,7 @@ final class LogReplayer implements AutoCloseable {
             if (target.isSnapshot()) return revision;
 
             try (var replayer = new LogReplayer(target.series(), target.snapshot(), store)) {
-                replayer.replayTo(target);
+                replayer.replayWrittenBy(target, afterRevision -> true);
                 if (replayer.events.wasUsed()) {
                     replayer.finishEvents();
                     warnings.accept("this backup has only the changes of keys. Users, roles and quotas are those of "

@@ -285,6 +285,27 @@ class BackupHistoryTest {
         assertEquals("g/k\n0\n", run("get g/k --at " + times[0] + saved()));
     }
 
+    @Test
+    void writeWasSavedAfterAnInterruption_isInARestoreToItsTime() throws Exception {
+        try (var backup = record(Duration.ZERO)) {
+            backup.awaitSaved();
+        }
+        run("put late/k before");
+        var time = TimeTravelCommandsTest.betweenWrites();
+        run("put late/k after");
+        var backup = record(Duration.ZERO);
+        try (backup) {
+            backup.awaitSaved();
+        }
+
+        var peerUrl = TestServer.peerUrl();
+        backup.restore(directory.resolve("restored"), peerUrl, "--at=" + time);
+        try (var restored = TestServer.start(directory.resolve("restored"), "http://127.0.0.1:0", peerUrl)) {
+            var read = new ActdctlRunner(restored.clientUrls().getFirst()).run("get", "late/k");
+            assertEquals("late/k\nbefore\n", read.out());
+        }
+    }
+
     /** Log entries have no time while the cluster has a member that runs etcd. */
     @Test
     void writesWithoutATime_haveTheTimeAtWhichTheyWereSaved() throws Exception {
