@@ -28,6 +28,7 @@ final class EngineFiles {
     private static final int LOG_HEADER_BYTES = 7;
     private static final int BATCH_HEADER_BYTES = 12;
     private static final int FOOTER_BYTES = 48;
+    private static final long TABLE_MAGIC = 0xdb4775248b80fb57L;
     private static final int CRC_MASK = 0xa282ead8;
     private static final int FULL = 1;
     private static final int FIRST = 2;
@@ -88,7 +89,7 @@ final class EngineFiles {
     static void readLevelDbTable(byte[] content, Visitor visitor) throws IOException {
         var table = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         if (table.limit() < FOOTER_BYTES) return;
-        var footer = CodedInputStream.newInstance(table.slice(table.limit() - FOOTER_BYTES, FOOTER_BYTES));
+        var footer = CodedInputStream.newInstance(table.slice(endOfFooter(table) - FOOTER_BYTES, FOOTER_BYTES));
         readBlock(table, footer, (key, value) -> {}); // the metaindex
         readBlock(table, footer, (separator, handle) -> {
             boolean intact = readBlock(table, CodedInputStream.newInstance(handle), (key, value) -> {
@@ -97,6 +98,17 @@ final class EngineFiles {
             });
             if (!intact) visitor.onDamage();
         });
+    }
+
+    /**
+     * A power loss can leave unused bytes after a table. The footer ends with a magic number; if that is damaged, the
+     * end of the file is the best guess.
+     */
+    private static int endOfFooter(ByteBuffer table) {
+        for (int end = table.limit(); end >= FOOTER_BYTES; end--) {
+            if (table.getLong(end - Long.BYTES) == TABLE_MAGIC) return end;
+        }
+        return table.limit();
     }
 
     /** Returns false if the block or its handle is damaged. */

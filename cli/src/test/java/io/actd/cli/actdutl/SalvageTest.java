@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,6 +21,7 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandRunner;
 import io.actd.node.Actd;
 import io.actd.persistence.backend.buffer.BufferedBackend;
+import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.wal.Wal;
@@ -55,6 +57,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -217,6 +220,18 @@ class SalvageTest {
         var result = salvage();
         assertTrue(result.keys.contains("lost k101") && result.keys.size() < 40, result.toString());
         assertMatchesModel(result, true);
+    }
+
+    @Test
+    void tablesFollowedByZerosWithoutAManifest_loseNothing() throws Exception {
+        copyFixture("auto");
+        var revisions = old.resolve(STORE + "revisions");
+        assumeTrue(StorageEngine.of(revisions).orElseThrow() == StorageEngine.LEVELDB, "only it extends its tables");
+        for (var manifest : DamagedFiles.list(revisions, "MANIFEST.*")) Files.delete(manifest);
+        for (var table : DamagedFiles.list(revisions, ".*\\.sst")) {
+            Files.write(table, new byte[5000], StandardOpenOption.APPEND);
+        }
+        assertSalvaged(salvage());
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.actd.persistence.backend.engine;
 
-import io.actd.persistence.backend.AbstractCursor;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.CorruptStoreException;
@@ -22,15 +21,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBException;
-import org.iq80.leveldb.DBIterator;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.ReadOptions;
-import org.iq80.leveldb.Snapshot;
 import org.iq80.leveldb.WriteOptions;
 import org.jspecify.annotations.Nullable;
 
@@ -162,9 +158,9 @@ public final class LevelDbBackend implements Backend {
         }
         try {
             requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
-            LevelDbLogs.prepareReplay(directory, engine);
+            var tables = EngineRecovery.prepare(directory, engine);
             var db = opener.open(directory.toFile(), options);
-            finishOpening(db, engine, disk, directory);
+            finishOpening(db, engine, disk, directory, tables);
             return new LevelDbBackend(engine, db, directory.toFile(), clock, disk, closeTimeout);
         } catch (IOException | DBException e) {
             throw EngineErrors.translate(e, engine, directory, /* opening= */ true);
@@ -183,9 +179,13 @@ public final class LevelDbBackend implements Backend {
         return sibling;
     }
 
-    private static void finishOpening(DB db, StorageEngine engine, Disk disk, Path directory) throws IOException {
+    private static void finishOpening(
+            DB db, StorageEngine engine, Disk disk, Path directory, List<Manifest.Table> tables) throws IOException {
         try {
-            if (engine == StorageEngine.LEVELDB) LevelDbIndexVerifier.check(db, directory, PROBE_BYTES);
+            if (engine == StorageEngine.LEVELDB) {
+                LevelDbIndexVerifier.check(db, directory, PROBE_BYTES);
+                SplitVersions.repair(db, tables);
+            }
             LevelDbLogs.record(directory, LevelDbLogs.list(directory));
             disk.syncDirectory(directory);
         } catch (Throwable e) {
@@ -236,29 +236,15 @@ public final class LevelDbBackend implements Backend {
 
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
-        return scan(bucket, from, to, new ReadOptions().verifyChecksums(true));
-    }
-
-    private Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to, ReadOptions options) {
-        var cursor = acquire(() -> {
-            var iterator = db.iterator(options);
-
-            var end = to == null ? new byte[] {(byte) (bucket.number() + 1)} : withPrefix(bucket, to);
-            return new PrefixCursor(iterator, bucket, end);
-        });
-        try {
-            cursor.seek(from);
-            return cursor;
-        } catch (Throwable e) {
-            cursor.close();
-            throw e;
+        try (var view = openIterator(/* fillCache= */ true)) {
+            return view.scan(bucket, from, to);
         }
     }
 
     @Override
     public View view() {
         guarded(this::verifyIndexesIfDue);
-        return acquire(() -> new SnapshotView(db.getSnapshot()));
+        return openIterator(/* fillCache= */ false);
     }
 
     @Override
@@ -431,14 +417,14 @@ public final class LevelDbBackend implements Backend {
         UncheckedIo.run(db::close);
     }
 
-    /** Opens a cursor or a view, which keeps the database open until it is {@linkplain #release released}. */
-    private <T> T acquire(Supplier<T> open) {
+    /** Opens an iterator, which keeps the database open until it is {@linkplain #release released}. */
+    private View openIterator(boolean fillCache) {
         guard.enter();
         boolean opened = false;
         try {
-            var resource = open.get();
+            var iterator = db.iterator(new ReadOptions().verifyChecksums(true).fillCache(fillCache));
             opened = true;
-            return resource;
+            return new SharedIterator(iterator, this::wrapFailure, () -> release(iterator));
         } catch (RuntimeException e) {
             throw wrapFailure(e);
         } finally {
@@ -472,97 +458,10 @@ public final class LevelDbBackend implements Backend {
                 : failure;
     }
 
-    private static byte[] withPrefix(Bucket bucket, byte[] key) {
+    static byte[] withPrefix(Bucket bucket, byte[] key) {
         var result = new byte[key.length + 1];
         result[0] = bucket.number();
         System.arraycopy(key, 0, result, 1, key.length);
         return result;
-    }
-
-    private final class SnapshotView implements View {
-        private final Snapshot snapshot;
-        private boolean closed;
-
-        SnapshotView(Snapshot snapshot) {
-            this.snapshot = snapshot;
-        }
-
-        @Override
-        public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
-            if (closed) throw new IllegalStateException("the view is closed");
-            var options =
-                    new ReadOptions().snapshot(snapshot).verifyChecksums(true).fillCache(false);
-            return LevelDbBackend.this.scan(bucket, from, to, options);
-        }
-
-        @Override
-        public void close() {
-            if (closed) return;
-            closed = true;
-            release(snapshot);
-        }
-    }
-
-    private final class PrefixCursor extends AbstractCursor {
-        private final DBIterator iterator;
-        private final Bucket bucket;
-        private final byte[] end;
-        // Scattered reads seek again after each record, so the iterator does not step past the first one until it must.
-        private boolean afterSeek;
-        private boolean peeked;
-
-        private boolean closed;
-
-        PrefixCursor(DBIterator iterator, Bucket bucket, byte[] end) {
-            this.iterator = iterator;
-            this.bucket = bucket;
-            this.end = end;
-        }
-
-        @Override
-        public boolean next() {
-            checkOpen();
-            key = null;
-            value = null;
-            try {
-                if (peeked) iterator.next();
-                peeked = false;
-                if (!iterator.hasNext()) return false;
-                var record = afterSeek ? iterator.peekNext() : iterator.next();
-                peeked = afterSeek;
-                afterSeek = false;
-                if (Arrays.compareUnsigned(record.getKey(), end) >= 0) return false;
-                key = Arrays.copyOfRange(record.getKey(), 1, record.getKey().length);
-                value = record.getValue();
-                return true;
-            } catch (RuntimeException e) {
-                // The iterator may wrap LevelDB's errors, including corruption, in other exception types.
-                throw wrapFailure(e);
-            }
-        }
-
-        @Override
-        public void seek(byte[] target) {
-            checkOpen();
-            if (key != null && Arrays.compareUnsigned(target, key) <= 0) return;
-            try {
-                afterSeek = true;
-                peeked = false;
-                iterator.seek(withPrefix(bucket, target));
-            } catch (RuntimeException e) {
-                throw wrapFailure(e);
-            }
-        }
-
-        @Override
-        public void close() {
-            if (closed) return;
-            closed = true;
-            release(iterator);
-        }
-
-        private void checkOpen() {
-            if (closed) throw new IllegalStateException("the cursor is closed");
-        }
     }
 }

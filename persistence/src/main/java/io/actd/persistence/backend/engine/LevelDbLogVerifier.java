@@ -3,7 +3,7 @@ package io.actd.persistence.backend.engine;
 import io.actd.persistence.backend.Checksum;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.environment.Disk;
-import io.actd.persistence.environment.Disk.DiskFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -22,7 +22,7 @@ final class LevelDbLogVerifier {
     static final String SUFFIX = ".log";
     private static final int BLOCK_BYTES = 32 << 10;
     private static final int HEADER_BYTES = 7;
-    private static final int HEAD_BYTES = 256;
+    private static final int BATCH_HEADER_BYTES = Long.BYTES + Integer.BYTES;
     private static final int CRC_MASK = 0xa282ead8;
     private static final int FULL = 1;
     private static final int FIRST = 2;
@@ -30,34 +30,44 @@ final class LevelDbLogVerifier {
 
     private final Path path;
     private final RecordConsumer records;
-    private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private final int maxHeadBytes;
+    private final boolean syncsEachRecord;
+    private final ByteArrayOutputStream head = new ByteArrayOutputStream();
     private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private @Nullable Long firstInvalidOffset;
     private long completeBytes;
 
-    /** Receives the first bytes of each complete record, in little-endian order. */
+    /** Receives each complete record, or its first bytes, in little-endian order. */
     @FunctionalInterface
     interface RecordConsumer {
         void accept(ByteBuffer head) throws IOException;
     }
 
-    private LevelDbLogVerifier(Path path, RecordConsumer records) {
+    private LevelDbLogVerifier(Path path, int maxHeadBytes, boolean syncsEachRecord, RecordConsumer records) {
         this.path = path;
+        this.maxHeadBytes = maxHeadBytes;
+        this.syncsEachRecord = syncsEachRecord;
         this.records = records;
     }
 
     /**
-     * Verifies a log, or a manifest, which has the same format. Passes on the records before a torn one.
+     * Verifies a log. Passes on the header of each batch before a torn one.
      *
      * @return the offset after the last complete record
      * @throws CorruptStoreException if the file is corrupt; the message has the file and the offset
      */
     static long read(Disk disk, Path path, RecordConsumer records) throws IOException {
-        try (var file = disk.openReadOnly(path)) {
-            var verifier = new LevelDbLogVerifier(path, records);
-            verifier.check(file);
-            return verifier.completeBytes;
-        }
+        return new LevelDbLogVerifier(path, BATCH_HEADER_BYTES, true, records).check(disk);
+    }
+
+    /**
+     * Like {@link #read}, for a manifest, which has the same format. Passes on whole records.
+     *
+     * @param syncsEachRecord false if a record that follows an invalid one is no sign of damage
+     */
+    static long readWholeRecords(Disk disk, Path path, boolean syncsEachRecord, RecordConsumer records)
+            throws IOException {
+        return new LevelDbLogVerifier(path, Integer.MAX_VALUE, syncsEachRecord, records).check(disk);
     }
 
     /**
@@ -81,13 +91,16 @@ final class LevelDbLogVerifier {
         return 0;
     }
 
-    private void check(DiskFile file) throws IOException {
-        long size = file.size();
-        for (long start = 0; start < size; start += BLOCK_BYTES) {
-            block.clear().limit((int) Math.min(BLOCK_BYTES, size - start));
-            file.readFully(block, start);
-            checkBlock(start, block.flip().limit());
+    private long check(Disk disk) throws IOException {
+        try (var file = disk.openReadOnly(path)) {
+            long size = file.size();
+            for (long start = 0; start < size; start += BLOCK_BYTES) {
+                block.clear().limit((int) Math.min(BLOCK_BYTES, size - start));
+                file.readFully(block, start);
+                checkBlock(start, block.flip().limit());
+            }
         }
+        return completeBytes;
     }
 
     private void checkBlock(long start, int length) throws IOException {
@@ -95,7 +108,7 @@ final class LevelDbLogVerifier {
         while (at + HEADER_BYTES <= length) {
             boolean valid = isValidRecord(at, length);
             if (firstInvalidOffset == null && !valid) firstInvalidOffset = start + at;
-            if (firstInvalidOffset != null && valid && startsBatch(at)) {
+            if (firstInvalidOffset != null && valid && startsBatch(at) && syncsEachRecord) {
                 throw new CorruptStoreException(path + " is corrupt at byte " + firstInvalidOffset
                         + ": another batch starts after it at byte " + (start + at) + ", so it is not a torn write");
             }
@@ -106,12 +119,12 @@ final class LevelDbLogVerifier {
     }
 
     private void onFragment(long blockStart, int at) throws IOException {
-        if (startsBatch(at)) head.clear();
-        head.put(block.array(), at + HEADER_BYTES, Math.min(head.remaining(), payloadBytes(at)));
+        if (startsBatch(at)) head.reset();
+        head.write(block.array(), at + HEADER_BYTES, Math.min(maxHeadBytes - head.size(), payloadBytes(at)));
         int type = block.get(at + 6);
         if (type != FULL && type != LAST) return;
         completeBytes = blockStart + at + HEADER_BYTES + payloadBytes(at);
-        records.accept(head.flip());
+        records.accept(ByteBuffer.wrap(head.toByteArray()).order(ByteOrder.LITTLE_ENDIAN));
     }
 
     private boolean isValidRecord(int at, int length) {

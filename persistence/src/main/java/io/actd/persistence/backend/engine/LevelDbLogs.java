@@ -1,15 +1,15 @@
 package io.actd.persistence.backend.engine;
 
-import com.google.protobuf.CodedInputStream;
 import io.actd.persistence.backend.CorruptStoreException;
-import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.SystemDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,14 +27,13 @@ import org.slf4j.LoggerFactory;
  *       have a gap, and the database is reported as corrupt.
  * </ul>
  *
- * <p>Formats: {@code db/version_edit.cc} and {@code db/write_batch.cc} of both libraries.
+ * <p>Format: {@code db/write_batch.cc} of both libraries.
  */
 final class LevelDbLogs {
     private static final Logger log = LoggerFactory.getLogger(LevelDbLogs.class);
     private static final String RANGE_FILE = "LIVE-LOGS";
     private static final int RANGE_BYTES = 2 * Long.BYTES;
     private static final Pattern LOG_NAME = Pattern.compile("\\d{1,18}\\.log");
-    private static final Pattern CURRENT = Pattern.compile("MANIFEST-\\d+\n");
 
     /** The storage engines bypass the member's {@link Disk}, so their files are always on the real one. */
     private static final Disk DISK = new SystemDisk();
@@ -42,13 +41,15 @@ final class LevelDbLogs {
     private final Path directory;
 
     /** The manifest's log number: the tables have all records of older logs. */
-    private long firstLog;
+    private final long firstLog;
 
     /** The sequence number of the last record in the tables, or in the logs that have been verified. */
     private long lastSequence;
 
-    private LevelDbLogs(Path directory) {
+    LevelDbLogs(Path directory, Manifest manifest) {
         this.directory = directory;
+        this.firstLog = manifest.firstLog();
+        this.lastSequence = manifest.lastSequence();
     }
 
     /** Returns the numbers of the logs in a directory, in ascending order. */
@@ -70,47 +71,10 @@ final class LevelDbLogs {
     }
 
     /**
-     * Deletes the logs that do not belong to a closed database, verifies the others, and cuts off a torn batch.
-     *
-     * @throws CorruptStoreException if the database is corrupt
-     * @throws IOException if it is open in another process or cannot be read
+     * Deletes the logs that do not belong to the closed database, and returns those that remain to be replayed. The
+     * first one always belongs to the manifest.
      */
-    static void prepareReplay(Path directory, StorageEngine engine) throws IOException {
-        if (StorageEngine.of(directory).isEmpty()) return;
-        try (var lock = DISK.open(directory.resolve("LOCK"))) {
-            if (!lock.tryLock()) throw new IOException(directory + " is locked by another process");
-            var logs = new LevelDbLogs(directory);
-            logs.readManifest();
-            logs.verify(logs.deleteForeignLogs(), engine);
-        }
-    }
-
-    private void readManifest() throws IOException {
-        var current = RecordCodec.text(DISK.readAll(directory.resolve("CURRENT")));
-        if (!CURRENT.matcher(current).matches() || !DISK.exists(directory.resolve(current.strip()))) {
-            throw new CorruptStoreException(directory, "its manifest is missing");
-        }
-        LevelDbLogVerifier.read(DISK, directory.resolve(current.strip()), this::readEdit);
-    }
-
-    /** Reads the fields of a manifest record that come before its lists of tables. */
-    private void readEdit(ByteBuffer record) throws IOException {
-        var in = CodedInputStream.newInstance(record);
-        while (!in.isAtEnd()) {
-            switch (in.readUInt32()) {
-                case 2 -> firstLog = Math.max(firstLog, in.readUInt64());
-                case 4 -> lastSequence = Math.max(lastSequence, in.readUInt64());
-                case 1, 8193 -> in.readBytes(); // the names of the comparator and of the database
-                case 3, 9, 10, 203 -> in.readUInt64(); // the numbers of other files and of column families
-                default -> {
-                    return;
-                }
-            }
-        }
-    }
-
-    /** Returns the logs that remain to be replayed. The first one always belongs to the manifest. */
-    private List<Long> deleteForeignLogs() throws IOException {
+    List<Long> deleteForeignLogs() throws IOException {
         var logs = list(directory).stream().filter(number -> number >= firstLog).toList();
         var file = directory.resolve(RANGE_FILE);
         if (logs.size() < 2 || !DISK.exists(file)) return logs;
@@ -131,7 +95,13 @@ final class LevelDbLogs {
         return logs.stream().filter(number -> number <= last).toList();
     }
 
-    private void verify(List<Long> logs, StorageEngine engine) throws IOException {
+    /**
+     * Verifies these logs, and returns the size of each without a torn batch.
+     *
+     * @throws CorruptStoreException if one is damaged, or records are missing between them
+     */
+    Map<Path, Long> verify(List<Long> logs, StorageEngine engine) throws IOException {
+        var sizes = new HashMap<Path, Long>();
         // LevelDB's manifest also counts records that are only in a log, but it always names a log that existed.
         boolean lacksFirst = engine == StorageEngine.LEVELDB && firstLog > 0 && !logs.contains(firstLog);
         for (long number : logs) {
@@ -142,11 +112,9 @@ final class LevelDbLogs {
                 }
                 lastSequence = sequence + batch.getInt() - 1;
             });
-            if (engine != StorageEngine.LEVELDB) continue;
-            try (var file = DISK.open(path(number))) {
-                file.truncate(completeBytes);
-            }
+            sizes.put(path(number), completeBytes);
         }
+        return sizes;
     }
 
     private Path path(long number) {

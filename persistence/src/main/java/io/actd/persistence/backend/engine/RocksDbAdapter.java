@@ -73,12 +73,9 @@ record RocksDbAdapter(RocksDB db, org.rocksdb.Options options, LRUCache cache) i
     }
 
     private static org.rocksdb.ReadOptions readOptions(ReadOptions requested) {
-        var options = new org.rocksdb.ReadOptions()
+        return new org.rocksdb.ReadOptions()
                 .setVerifyChecksums(requested.verifyChecksums())
                 .setFillCache(requested.fillCache());
-        return requested.snapshot() instanceof SnapshotAdapter adapter
-                ? options.setSnapshot(adapter.snapshot)
-                : options;
     }
 
     @Override
@@ -147,7 +144,7 @@ record RocksDbAdapter(RocksDB db, org.rocksdb.Options options, LRUCache cache) i
 
     @Override
     public Snapshot getSnapshot() {
-        return new SnapshotAdapter(db, db.getSnapshot());
+        throw new UnsupportedOperationException("snapshots are not supported");
     }
 
     @Override
@@ -200,15 +197,6 @@ record RocksDbAdapter(RocksDB db, org.rocksdb.Options options, LRUCache cache) i
         @Override
         public void close() {
             batch.close();
-        }
-    }
-
-    private record SnapshotAdapter(RocksDB db, org.rocksdb.Snapshot snapshot) implements Snapshot {
-
-        @Override
-        public void close() {
-            db.releaseSnapshot(snapshot);
-            snapshot.close();
         }
     }
 

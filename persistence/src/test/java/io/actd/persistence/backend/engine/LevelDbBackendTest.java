@@ -316,6 +316,35 @@ final class LevelDbBackendTest {
     }
 
     @Test
+    void cursorsOfOneView_keepTheirOwnPositionsAndOutliveIt() {
+        try (var backend = open()) {
+            for (var key : List.of("a", "b", "c", "d")) put(backend, Bucket.KEY, key, key);
+            put(backend, Bucket.META, "m", "1");
+            var view = backend.view();
+            put(backend, Bucket.KEY, "bb", "later");
+            try (var one = view.scan(Bucket.KEY, new byte[0], bytes("d"));
+                    var other = view.scan(Bucket.KEY, bytes("b"), null)) {
+                assertEquals("a", next(one));
+                assertEquals("b", next(other));
+                assertArrayEquals(bytes("1"), view.get(Bucket.META, bytes("m")));
+                other.seek(bytes("d"));
+                view.close();
+                assertEquals("b", next(one));
+                assertEquals("c", next(one));
+                assertEquals("d", next(other));
+                assertFalse(one.next());
+                assertFalse(other.next());
+                assertFalse(one.next());
+            }
+        }
+    }
+
+    private static String next(Backend.Cursor cursor) {
+        assertTrue(cursor.next());
+        return text(cursor.key());
+    }
+
+    @Test
     void useAfterClose_throwsInsteadOfCrashing() {
         var backend = open();
         put(backend, Bucket.KEY, "a", "1");
