@@ -1,9 +1,13 @@
 package io.actd.cli.actdutl;
 
+import static io.actd.cli.actdutl.DataDirBuilder.ENVIRONMENT;
+
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.buffer.BufferedBackend;
+import io.actd.persistence.mvcc.checkpoint.StrayRecords;
 import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMetadata;
@@ -47,6 +51,7 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
                 boolean hasQuotas = StoreFile.BUCKETS.stream()
                         .anyMatch(named -> named.name().equals("quotas") && hasRecords(backend, named.bucket()));
                 for (var entry : rest.entries()) requireKnownToEtcd(entry, hasQuotas);
+                StrayRecords.delete(new BufferedBackend(backend, ENVIRONMENT.failpoints()), ENVIRONMENT);
                 write(backend, created.snapDir().resolve("db"));
                 created.finish(snapshotMetadata, rest, null);
                 return new Result(snapshotMetadata.index(), omitted(backend));

@@ -152,6 +152,22 @@ public interface Backend extends AutoCloseable {
         return null;
     }
 
+    /**
+     * Returns the value of the last {@link #setVerifiedCompaction}, or null if there was none or this backend does not
+     * keep it.
+     */
+    default byte @Nullable [] verifiedCompaction() {
+        return null;
+    }
+
+    /**
+     * Durably notes that the records which the compactions up to this one had to delete are gone. The note belongs to
+     * the files of this backend, and is in none of its buckets.
+     *
+     * @param revision the compacted revision, in the form of a key of bucket {@code key}
+     */
+    default void setVerifiedCompaction(byte[] revision) {}
+
     /** Waits for open cursors and views, then closes the backend. */
     @Override
     void close();

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 
 /** The files of a store on a simulated disk: blob files and a checkpoint, with the two databases in memory. */
@@ -67,6 +68,11 @@ public final class StoreFiles {
     private Backend openBackend(Environment environment) {
         return SplitBackend.open(
                 DIRECTORY, path -> databases.computeIfAbsent(path, unused -> new MemoryBackend()), environment, sizes);
+    }
+
+    /** Returns the database of the revisions of the open store. It has pointers in place of large values. */
+    public Backend revisions() {
+        return Objects.requireNonNull(databases.get(DIRECTORY.resolve(SplitBackend.REVISIONS)));
     }
 
     /** Writes the checkpoint that is due, if there is one. */

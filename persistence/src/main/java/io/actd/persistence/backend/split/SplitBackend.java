@@ -75,6 +75,12 @@ public final class SplitBackend implements Backend {
      */
     public static final byte[] COMPACTION = RecordCodec.utf8("scheduledCompactRev");
 
+    /**
+     * The key of the {@link #verifiedCompaction} in bucket {@code cluster} of the revisions database. It follows the
+     * deletions in the same log, so it cannot survive them if the end of that log is damaged.
+     */
+    private static final byte[] VERIFIED_COMPACTION = RecordCodec.utf8("verifiedCompactRev");
+
     /** The key of the cluster version in bucket {@code cluster}. */
     public static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
 
@@ -421,6 +427,18 @@ public final class SplitBackend implements Backend {
     @Override
     public CheckpointTarget checkpointTarget() {
         return new CheckpointTarget(directory.resolve(CHECKPOINT), checkpointBytes, watermark.newest);
+    }
+
+    @Override
+    public byte @Nullable [] verifiedCompaction() {
+        return revisions.get(Bucket.CLUSTER, VERIFIED_COMPACTION);
+    }
+
+    @Override
+    public void setVerifiedCompaction(byte[] revision) {
+        var note = new WriteBatch();
+        note.put(Bucket.CLUSTER, VERIFIED_COMPACTION, revision);
+        revisions.write(note, true);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.actd.persistence.environment.ProgressReporter;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.persistence.mvcc.checkpoint.CheckpointFile.Segment;
 import io.actd.persistence.mvcc.index.IndexBuilder;
+import io.actd.persistence.mvcc.index.KeyIndex;
 import io.actd.persistence.mvcc.index.PackedKeyMap;
 import io.actd.persistence.mvcc.revision.KeyChange;
 import io.actd.persistence.mvcc.revision.KeyValueDecoder;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rebuilds the key index from its {@link IndexCheckpoint}, if there is one, and from the later records in revision
- * order (spec FM-66).
+ * order (spec FM-66). It then deletes the {@link StrayRecords}.
  */
 public final class StoreLoader {
     private static final Logger LOG = LoggerFactory.getLogger(StoreLoader.class);
@@ -91,6 +92,7 @@ public final class StoreLoader {
         replay();
         listeners.forEach(WriteListener::onCommit);
         var built = index.build();
+        deleteStrayRecords(built);
         leases.drain((key, lease) -> leased.accept(ByteString.copyFrom(key), lease));
         return new LoadedStore(
                 backend,
@@ -104,6 +106,13 @@ public final class StoreLoader {
                 compacted,
                 restored,
                 segments);
+    }
+
+    private void deleteStrayRecords(KeyIndex built) {
+        var deleted = StrayRecords.delete(backend, environment, built);
+        if (!segments.isEmpty()) return; // the checkpoint has not counted them
+        all = all.minus(deleted);
+        compacted = compacted.minus(deleted);
     }
 
     /** Adds the records that the checkpoint does not cover. */

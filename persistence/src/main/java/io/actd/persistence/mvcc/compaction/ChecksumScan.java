@@ -78,14 +78,16 @@ final class ChecksumScan {
                 && RevisionKeys.main(block.firstKey()) <= compactedRevision;
         // The index does not know where the placeholder of an earlier restore is.
         boolean mayHavePlaceholder = finishedCompaction < compactor.placeholderRevision;
-        if (mayHaveTombstones || mayHavePlaceholder || obsolete.hasAnyUpTo(block.lastKey())) {
+        if (mayHaveTombstones || mayHavePlaceholder || obsolete.revisions.hasAnyUpTo(block.lastKey())) {
             for (var records = block.cursor(); records.next(); ) {
                 var key = records.key();
                 if (isFull.getAsBoolean()) {
                     position = key;
                     return false;
                 }
-                if (visitor.visit(key, records.valueBytes(), obsolete.removeUpTo(key))) records.appendTo(hash);
+                if (visitor.visit(key, records.valueBytes(), obsolete.revisions.removeUpTo(key))) {
+                    records.appendTo(hash);
+                }
                 seenRecords++;
                 seenBytes += (long) key.length + records.valueBytes();
             }

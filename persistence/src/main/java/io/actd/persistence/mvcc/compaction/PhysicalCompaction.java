@@ -138,6 +138,7 @@ public final class PhysicalCompaction {
 
     private void markFinished() {
         compactor.environment.failpoints().hit("compaction-before-finish");
+        compactor.backend.stored().setVerifiedCompaction(RevisionKeys.start(revision));
         var marker = new WriteBatch();
         marker.put(Bucket.META, RevisionRecords.FINISHED, RevisionKeys.start(revision));
         compactor.backend.writeThrough(marker);

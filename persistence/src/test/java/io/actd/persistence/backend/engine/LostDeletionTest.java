@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Builds the tables with which LevelDB loses a deletion if a snapshot is held. Puts and their deletions are merged into
- * four tables of level 1, above two small tables of level 2. The first and the third end between a deletion and its put.
+ * four tables of level 1, above two small tables of level 2. The first and the third end between a deletion and its
+ * put.
  */
 final class LostDeletionTest {
     private static final int KEYS = 1600;

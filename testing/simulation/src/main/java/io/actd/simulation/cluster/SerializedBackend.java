@@ -88,6 +88,18 @@ final class SerializedBackend implements Backend {
     }
 
     @Override
+    public byte @Nullable [] verifiedCompaction() {
+        return store.verifiedCompaction();
+    }
+
+    @Override
+    public void setVerifiedCompaction(byte[] revision) {
+        try (var held = lock.acquire()) {
+            store.setVerifiedCompaction(revision);
+        }
+    }
+
+    @Override
     public long sizeBytes() {
         return store.sizeBytes();
     }
