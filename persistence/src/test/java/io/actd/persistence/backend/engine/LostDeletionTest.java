@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Builds the tables with which LevelDB loses a deletion if a snapshot is held. Puts and their deletions are merged into
- * four tables of level 1, above two small tables of level 2. The first and the third end between a deletion and its
+ * four tables of level 1, above four small tables of level 2. The first and the third end between a deletion and its
  * put.
  */
 final class LostDeletionTest {
@@ -62,9 +62,9 @@ final class LostDeletionTest {
     void deletionsWhileASnapshotIsHeld_areLostByLevelDb() throws Exception {
         try (var backend = open()) {
             deleteAllWhileHolding(backend, () -> db().getSnapshot());
-            assertEquals(1, found(backend).size());
+            assertEquals(1, found(backend).size(), this::tables);
             merge(IN_THIRD_TABLE);
-            assertEquals(2, found(backend).size());
+            assertEquals(2, found(backend).size(), this::tables);
         }
     }
 
@@ -81,7 +81,8 @@ final class LostDeletionTest {
     }
 
     private void deleteAllWhileHolding(Backend backend, Supplier<AutoCloseable> reader) throws Exception {
-        for (int key : List.of(0, IN_THIRD_TABLE)) {
+        // A merge would take the next table of level 1 along, if that needed no further table of level 2.
+        for (int key : List.of(0, KEYS / 2, IN_THIRD_TABLE, KEYS - 1)) {
             var below = new WriteBatch();
             below.put(Bucket.KEY, key(key), NOTHING);
             writeTable(backend, below);
@@ -120,6 +121,10 @@ final class LostDeletionTest {
     /** The gaps let LevelDB shorten the keys of an index, so that level 1 stays below the size that starts a merge. */
     private static byte[] key(int number) {
         return ByteBuffer.allocate(KEY_BYTES).putInt(2 * number).array();
+    }
+
+    private String tables() {
+        return db().getProperty("leveldb.sstables").replace("\\x00", "");
     }
 
     private DB db() {
