@@ -12,6 +12,7 @@ import io.actd.grpc.TestApiConfig;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.persistence.testkit.PausableClock;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Rpc;
 import io.actd.protocol.election.Elections;
 import io.actd.protocol.health.HealthOuterClass;
@@ -149,6 +150,10 @@ final class GrpcReplayer implements AutoCloseable {
         var status = call.awaitStatus();
         var responses = call.rest();
         var description = status.getDescription() == null ? "" : status.getDescription();
+        if (logsInWithEmptyPassword(step)) {
+            assertEquals(EtcdError.AUTH_FAILED.text(), description, where);
+            return;
+        }
         assertEquals(
                 step.get("code").asInt() + " " + text(step, "message"),
                 status.getCode().value() + " " + description,
@@ -158,6 +163,13 @@ final class GrpcReplayer implements AutoCloseable {
             var token = responses.get(0).get("token").asText();
             tokens.put(step.get("request").get("name").asText(), asIssuedByEtcd(token));
         }
+    }
+
+    /** etcd accepts such a login, and actd never does; see docs/reference/differences-from-etcd.md. */
+    private static boolean logsInWithEmptyPassword(JsonNode step) {
+        return text(step, "rpc").endsWith("/Authenticate")
+                && step.get("code").asInt() == 0
+                && text(step.get("request"), "password").isEmpty();
     }
 
     /** Removes the digest from a JWT. {@code JwtValidityTest} covers the deliberate differences that it makes. */

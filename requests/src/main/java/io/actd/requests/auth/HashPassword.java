@@ -3,6 +3,7 @@ package io.actd.requests.auth;
 import com.google.common.base.Utf8;
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserChangePasswordRequest;
 import io.actd.requests.Call;
@@ -13,6 +14,7 @@ import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,9 +37,9 @@ public record HashPassword(
         Function<String, Operation> withHash)
         implements Procedure, DelegatingOperation {
     /** bcrypt would silently truncate longer passwords. */
-    private static final int MAX_PASSWORD_BYTES = 72;
+    static final int MAX_PASSWORD_BYTES = 72;
 
-    /** Returns the operation for a UserAdd. A request without any credential sets the empty password. */
+    /** Returns the operation for a UserAdd. After a request without any credential, no password matches. */
     public static Operation userAdd(AuthUserAddRequest request) {
         Function<String, Operation> add = hash -> new UserCommands.Add(
                 request.toBuilder().clearPassword().setHashedPassword(hash).build());
@@ -52,7 +54,6 @@ public record HashPassword(
     public static Operation changePassword(AuthUserChangePasswordRequest request) {
         Function<String, Operation> change = hash -> new UserCommands.ChangePassword(
                 request.toBuilder().clearPassword().setHashedPassword(hash).build());
-        if (request.getPassword().isEmpty() && request.getHashedPassword().isEmpty()) return change.apply("");
         Predicate<AuthState> noPassword = auth -> {
             var user = auth.user(request.getName());
             return user != null && user.getOptions().getNoPassword();
@@ -72,19 +73,44 @@ public record HashPassword(
 
     @Override
     public CompletionStage<Message> execute(Call call) {
-        if (noPassword.test(call.member().state().auth())) {
+        var auth = call.member().state().auth();
+        boolean ignored = noPassword.test(auth);
+        if (ignored) {
             AuthWarnings.warn(call, "ignored the password for a user with the option no_password");
             // A change still needs the hash, because the user may be replaced before the change is applied.
             if (request instanceof AuthUserAddRequest) return call.execute(withHash.apply(""), Message.class);
         }
+        boolean changesRoot = request instanceof AuthUserChangePasswordRequest change
+                && change.getName().equals(AuthState.ROOT);
+        var hash = encodedHash(call);
+        if (changesRoot && auth.enabled() && !ignored && Login.isEmpty(password)) {
+            hash = hash.thenCompose(
+                    encoded -> RootLockout.check(decode(encoded), call).thenApply(checked -> encoded));
+        }
+        return hash.thenCompose(encoded -> call.execute(withHash.apply(encoded), Message.class));
+    }
+
+    /** Returns the hash to store, in Base64; empty if the request has no credential. */
+    private CompletionStage<String> encodedHash(Call call) {
+        if (password.isEmpty()) {
+            if (givenHash.isEmpty()) {
+                AuthWarnings.warn(call, "a user was given no password, and cannot log in with one");
+            }
+            return CompletableFuture.completedFuture(givenHash);
+        }
         if (!givenHash.isEmpty()) {
-            if (password.isEmpty()) return call.execute(delegate(), Message.class);
             AuthWarnings.warn(call, "ignored hashedPassword in a request that also has a password");
         }
         EtcdError.PASSWORD_TOO_LONG.throwIf(Utf8.encodedLength(password) > MAX_PASSWORD_BYTES);
-        return call.processor().passwords().hash(password, call).thenCompose(hash -> {
-            var encoded = Base64.getEncoder().encodeToString(hash.getBytes(StandardCharsets.US_ASCII));
-            return call.execute(withHash.apply(encoded), Message.class);
-        });
+        return call.processor().passwords().hash(password, call).thenApply(hash -> Base64.getEncoder()
+                .encodeToString(hash.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    private static String decode(String encodedHash) {
+        try {
+            return new String(Base64.getDecoder().decode(encodedHash), StandardCharsets.US_ASCII);
+        } catch (IllegalArgumentException notBase64) {
+            throw new RequestException(EtcdError.NO_PASSWORD_USER); // as the command would
+        }
     }
 }

@@ -22,6 +22,7 @@ import io.actd.protocol.lock.LockGrpc;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.auth.Authenticate;
+import io.actd.requests.auth.EnableAuth;
 import io.actd.requests.auth.GrantUnknownPermission;
 import io.actd.requests.auth.HashPassword;
 import io.actd.requests.cluster.ClusterChange;
@@ -114,7 +115,7 @@ public final class RpcMethods {
                 "/v3/maintenance/transfer-leadership");
         add(MaintenanceGrpc.getDowngradeMethod(), Downgrade::new, "/v3/maintenance/downgrade");
 
-        add(AuthGrpc.getAuthEnableMethod(), AuthCommand.Enable::new, "/v3/auth/enable");
+        add(AuthGrpc.getAuthEnableMethod(), EnableAuth::new, "/v3/auth/enable");
         add(AuthGrpc.getAuthDisableMethod(), AuthCommand.Disable::new, "/v3/auth/disable");
         add(AuthGrpc.getAuthStatusMethod(), AuthQuery.Status::new, "/v3/auth/status");
         add(AuthGrpc.getUserAddMethod(), HashPassword::userAdd, "/v3/auth/user/add");
