@@ -10,6 +10,7 @@ import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.HttpAccess;
 import io.actd.grpc.config.ApiConfig.KeepAlive;
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.metrics.Viewer;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmResponse;
 import io.actd.protocol.api.AlarmType;
@@ -41,7 +42,7 @@ class HttpEndpointsTest {
     static void start(@TempDir Path dir) throws Exception {
         var metrics = new ApiMetrics() {
             @Override
-            public byte[] exposition(Format format) {
+            public byte[] exposition(Format format, Viewer viewer) {
                 return "etcd_server_has_leader 1\n".getBytes(StandardCharsets.UTF_8);
             }
         };

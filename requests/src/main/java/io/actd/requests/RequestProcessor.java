@@ -9,14 +9,18 @@ import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
 import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.scheduler.Client;
+import io.actd.requests.scheduler.Requester;
 import io.actd.requests.scheduler.Scheduler;
+import io.actd.statemachine.auth.AuthChecks;
 import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Permissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -201,6 +205,23 @@ public final class RequestProcessor {
     public RequestMetrics.Rpc counters(MethodDescriptor method) {
         var known = counters.get(method);
         return known != null ? known : counters.computeIfAbsent(method, metrics::rpc);
+    }
+
+    /**
+     * Returns what a caller may do, for a page that is no operation. The checks throw if the token is invalid. The
+     * future fails if the turn to verify a JWT does not come.
+     */
+    public CompletableFuture<Permissions> permissions(Caller caller) {
+        Supplier<Permissions> find =
+                () -> authenticator.permissions(caller, false, AuthChecks.Mode.CURRENT_REVISION, identity -> {});
+        if (!member.state().auth().enabled() || !authenticator.needsVerification(caller)) {
+            return CompletableFuture.completedFuture(find.get());
+        }
+        var flow = new io.actd.requests.scheduler.Flow(Operation.Priority.NORMAL, client(caller), caller.connection());
+        return scheduler.submit(Requester.of(flow), Operation.Work.VERIFY, () -> {
+            authenticator.verify(caller);
+            return find.get();
+        });
     }
 
     /** Returns whose share a caller uses. */

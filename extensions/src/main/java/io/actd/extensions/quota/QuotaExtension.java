@@ -6,7 +6,9 @@ import io.actd.extensions.MemberSetup;
 import io.actd.extensions.TenantPrefixes;
 import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.grpc.metrics.Viewer;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.QuotaUsage;
@@ -68,30 +70,38 @@ public final class QuotaExtension implements Extension, StateExtension {
 
     private static void registerMetrics(MetricRegistry registry, StateView machine) {
         var labels = List.of("prefix", "resource");
-        registry.gauges("actd_quota_used", "Keys or bytes under a prefix that has a quota.", labels, series -> {
-            forEachQuota(machine, (prefix, usage) -> {
-                series.call((double) usage.getKeys(), prefix, "keys");
-                series.call((double) usage.getLiveBytes(), prefix, "bytes");
-                series.call((double) usage.getHistoryBytes(), prefix, "history_bytes");
-            });
-        });
-        registry.gauges("actd_quota_limit", "Limit of a prefix quota, in keys or bytes.", labels, series -> {
-            forEachQuota(machine, (prefix, usage) -> {
-                var quota = usage.getQuota();
-                if (quota.getMaxKeys() > 0) series.call((double) quota.getMaxKeys(), prefix, "keys");
-                if (quota.getMaxBytes() > 0) series.call((double) quota.getMaxBytes(), prefix, "bytes");
-                if (usage.getHistoryLimitBytes() > 0) {
-                    series.call((double) usage.getHistoryLimitBytes(), prefix, "history_bytes");
-                }
-            });
-        });
+        registry.gaugesPerViewer(
+                "actd_quota_used", "Keys or bytes under a prefix that has a quota.", labels, (viewer, series) -> {
+                    forEachQuota(machine, viewer, (prefix, usage) -> {
+                        series.call((double) usage.getKeys(), prefix, "keys");
+                        series.call((double) usage.getLiveBytes(), prefix, "bytes");
+                        series.call((double) usage.getHistoryBytes(), prefix, "history_bytes");
+                    });
+                });
+        registry.gaugesPerViewer(
+                "actd_quota_limit", "Limit of a prefix quota, in keys or bytes.", labels, (viewer, series) -> {
+                    forEachQuota(machine, viewer, (prefix, usage) -> {
+                        var quota = usage.getQuota();
+                        if (quota.getMaxKeys() > 0) series.call((double) quota.getMaxKeys(), prefix, "keys");
+                        if (quota.getMaxBytes() > 0) series.call((double) quota.getMaxBytes(), prefix, "bytes");
+                        if (usage.getHistoryLimitBytes() > 0) {
+                            series.call((double) usage.getHistoryLimitBytes(), prefix, "history_bytes");
+                        }
+                    });
+                });
     }
 
-    private static void forEachQuota(StateView machine, BiConsumer<String, QuotaUsage> action) {
+    /** Gives the action each quota with its label, which is a placeholder unless the viewer may read the prefix. */
+    private static void forEachQuota(StateView machine, Viewer viewer, BiConsumer<String, QuotaUsage> action) {
         var quotas = QuotaTable.of(machine.current());
+        int index = 0;
         for (var usage : quotas.list(quotas.defaults())) {
-            var prefix = TextFormat.escapeBytes(usage.getQuota().getPrefix());
-            if (prefix.length() <= MetricFamily.MAX_LABEL_CHARS) action.accept(prefix, usage);
+            var prefix = usage.getQuota().getPrefix();
+            var label = viewer.mayRead(KeyRange.ofPrefix(prefix))
+                    ? TextFormat.escapeBytes(prefix)
+                    : Viewer.placeholder(index);
+            index++;
+            if (label.length() <= MetricFamily.MAX_LABEL_CHARS) action.accept(label, usage);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.extensions.timeline;
 
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.grpc.metrics.Viewer;
 import io.actd.protocol.extension.ClientLoad;
 import java.util.List;
 import java.util.function.ToDoubleBiFunction;
@@ -37,10 +38,14 @@ record ActivityGauges(MetricRegistry registry, RecentActivity activity) {
     }
 
     private void perClient(String name, String help, ToDoubleBiFunction<ClientLoad, Double> value) {
-        registry.gauges(name, help, List.of("client"), series -> {
+        registry.gaugesPerViewer(name, help, List.of("client"), (viewer, series) -> {
             var report = activity.report(MAX_CLIENTS);
-            for (var load : report.getClientsList()) {
-                series.call(value.applyAsDouble(load, report.getSeconds()), load.getClient());
+            for (int i = 0; i < report.getClientsCount(); i++) {
+                var load = report.getClients(i);
+                boolean named = viewer.isRoot() || load.getClient().equals(RecentActivity.OTHERS);
+                series.call(
+                        value.applyAsDouble(load, report.getSeconds()),
+                        named ? load.getClient() : Viewer.placeholder(i));
             }
         });
     }

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * is bounded, however many clients there are. Times are readings of {@link #nanoTime}. Thread-safe.
  */
 final class RecentActivity implements CallListener {
+    /** The name of the sum of all clients that a report does not list. */
+    static final String OTHERS = "others";
+
     private static final int MAX_NAME_CHARS = 128;
     private static final int MAX_CLIENTS = 100;
 
@@ -104,7 +107,7 @@ final class RecentActivity implements CallListener {
                 others.add(client.getValue());
             }
         }
-        if (others.cost() > 0) report.addClients(others.report("others", totalCost));
+        if (others.cost() > 0) report.addClients(others.report(OTHERS, totalCost));
         return report.addAllSlowest(slowest(now));
     }
 

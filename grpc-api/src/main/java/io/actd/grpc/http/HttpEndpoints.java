@@ -2,6 +2,7 @@ package io.actd.grpc.http;
 
 import static io.actd.grpc.http.HttpResponses.onlyGet;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
@@ -70,10 +71,10 @@ public final class HttpEndpoints {
     }
 
     private Route route(ApiMetrics metrics, BooleanSupplier serving) {
-        var exposition = new MetricsEndpoint(metrics);
+        var exposition = new MetricsEndpoint(metrics, processor);
         return concat(
                 new HealthEndpoints(processor, metrics, serving).route(),
-                path("metrics", () -> extractRequest(request -> complete(exposition.get(request)))),
+                path("metrics", () -> extractRequest(request -> completeWithFuture(exposition.get(request)))),
                 path("version", () -> onlyGet(() -> complete(version()))),
                 path(segment("debug").slash("vars"), () -> onlyGet(() -> complete(MetricsEndpoint.debugVars()))),
                 gateway == null ? reject() : gatewayPages(gateway),

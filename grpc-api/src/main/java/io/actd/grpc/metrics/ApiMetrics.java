@@ -27,8 +27,8 @@ public interface ApiMetrics extends RequestMetrics {
         PROTOBUF
     }
 
-    /** Returns all metrics, encoded; if null, {@code /metrics} responds with 404. */
-    default byte @Nullable [] exposition(Format format) {
+    /** Returns all metrics as this viewer may see them, encoded; if null, {@code /metrics} responds with 404. */
+    default byte @Nullable [] exposition(Format format, Viewer viewer) {
         return null;
     }
 }

@@ -22,12 +22,16 @@ import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
 import io.prometheus.metrics.model.snapshots.UnknownSnapshot.UnknownDataPointSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -50,6 +54,7 @@ public final class MetricRegistry {
     private static final Pattern ZERO_FRACTION = Pattern.compile("(?md)\\.0(?:$|(?=\"})(?<=le=\"\\d{1,7}\\.0))");
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
+    private final List<Function<Viewer, Collector>> perViewer = new CopyOnWriteArrayList<>();
 
     public CounterDataPoint counter(String name, String help) {
         return counters(name, help).with();
@@ -117,6 +122,14 @@ public final class MetricRegistry {
                 .register(registry);
     }
 
+    /** Registers a gauge whose labels name clients or keys, and so depend on who scrapes it. */
+    public void gaugesPerViewer(
+            String name, String help, List<String> labels, BiConsumer<Viewer, GaugeWithCallback.Callback> source) {
+        perViewer.add(viewer -> named(GaugeWithCallback.builder(), name, help, labels.toArray(String[]::new))
+                .callback(series -> source.accept(viewer, series))
+                .build());
+    }
+
     /** Registers a gauge that is always 1, and carries its information in a label. */
     public void info(String name, String help, String label, String value) {
         gauges(name, help, label).with(value).set(1);
@@ -149,12 +162,12 @@ public final class MetricRegistry {
     }
 
     /** Returns all metrics in an exposition format. The sources of gauges and counters run on this thread. */
-    public byte[] scrape(Format format) {
+    public byte[] scrape(Format format, Viewer viewer) {
         return switch (format) {
             case TEXT ->
-                asEtcd(new String(encode(PrometheusTextFormatWriter.create()), UTF_8))
+                asEtcd(new String(encode(PrometheusTextFormatWriter.create(), viewer), UTF_8))
                         .getBytes(UTF_8);
-            case PROTOBUF -> encode(new PrometheusProtobufWriter());
+            case PROTOBUF -> encode(new PrometheusProtobufWriter(), viewer);
         };
     }
 
@@ -166,9 +179,12 @@ public final class MetricRegistry {
         return ZERO_FRACTION.matcher(text).replaceAll("").replace(" untyped\n", " counter\n");
     }
 
-    private byte[] encode(ExpositionFormatWriter writer) {
+    private byte[] encode(ExpositionFormatWriter writer, Viewer viewer) {
+        var all = Stream.concat(registry.scrape().stream(), perViewer.stream().map(gauge -> gauge.apply(viewer)
+                .collect()));
+        var snapshots = new MetricSnapshots(all.toList());
         var out = new ByteArrayOutputStream();
-        UncheckedIo.run(() -> writer.write(out, registry.scrape(), EscapingScheme.UNDERSCORE_ESCAPING));
+        UncheckedIo.run(() -> writer.write(out, snapshots, EscapingScheme.UNDERSCORE_ESCAPING));
         return out.toByteArray();
     }
 }

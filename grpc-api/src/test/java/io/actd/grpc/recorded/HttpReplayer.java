@@ -13,6 +13,7 @@ import io.actd.actors.api.MemberChange;
 import io.actd.grpc.Json;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.metrics.Viewer;
 import io.actd.persistence.testkit.PausableClock;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -42,7 +43,7 @@ final class HttpReplayer implements AutoCloseable {
         this.scenario = scenario;
         var metrics = new ApiMetrics() {
             @Override
-            public byte[] exposition(Format format) {
+            public byte[] exposition(Format format, Viewer viewer) {
                 return "etcd_server_has_leader 1\n".getBytes(StandardCharsets.UTF_8);
             }
         };

@@ -9,6 +9,7 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.grpc.metrics.Viewer;
 import io.actd.node.config.NodeConfig.Observability;
 import io.actd.node.tracing.Tracing;
 import io.actd.protocol.api.Rpc;
@@ -194,8 +195,8 @@ final class ApiMeters extends Meters implements ApiMetrics {
     }
 
     @Override
-    public byte[] exposition(Format format) {
-        return registry.scrape(format);
+    public byte[] exposition(Format format, Viewer viewer) {
+        return registry.scrape(format, viewer);
     }
 
     /** The series of one method, resolved once. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.actd.grpc.metrics.ApiMetrics.Format;
+import io.actd.grpc.metrics.Viewer;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,7 @@ class DocumentedNamesTest {
         assertFalse(used.isEmpty());
         used.removeAll(matches(Pattern.compile("\"([a-z]+_[a-z_]+)\""), CODE));
         // The Prometheus client defines the process metrics.
-        var scrape = NodeMetrics.create(NodeConfig.parse(Map.of())).api().exposition(Format.TEXT);
+        var scrape = NodeMetrics.create(NodeConfig.parse(Map.of())).api().exposition(Format.TEXT, Viewer.ANONYMOUS);
         used.removeAll(matches(Pattern.compile("(?m)^(process_\\w+) "), new String(scrape, StandardCharsets.UTF_8)));
         assertEquals(new TreeSet<>(), used);
     }

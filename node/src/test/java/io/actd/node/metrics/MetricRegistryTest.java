@@ -9,6 +9,7 @@ import io.actd.grpc.metrics.ApiMetrics.Format;
 import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.grpc.metrics.Viewer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ class MetricRegistryTest {
     private final MetricRegistry registry = new MetricRegistry();
 
     static String text(MetricRegistry registry) {
-        return new String(registry.scrape(Format.TEXT), UTF_8);
+        return new String(registry.scrape(Format.TEXT, Viewer.ANONYMOUS), UTF_8);
     }
 
     @Test
@@ -36,7 +37,7 @@ class MetricRegistryTest {
                 """, text(registry));
 
         var names = new ArrayList<String>();
-        var protobuf = new ByteArrayInputStream(registry.scrape(Format.PROTOBUF));
+        var protobuf = new ByteArrayInputStream(registry.scrape(Format.PROTOBUF, Viewer.ANONYMOUS));
         for (var family = UnknownFieldSet.newBuilder(); family.mergeDelimitedFrom(protobuf); family.clear()) {
             names.add(family.build()
                     .getField(1)

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.actors.api.MemberCounter;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.metrics.ApiMetrics.Format;
+import io.actd.grpc.metrics.Viewer;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.FlagTable;
@@ -32,7 +33,7 @@ class NodeMetricsTest {
     }
 
     private static String text(NodeMetrics metrics) {
-        return new String(metrics.api().exposition(Format.TEXT), StandardCharsets.UTF_8);
+        return new String(metrics.api().exposition(Format.TEXT, Viewer.ANONYMOUS), StandardCharsets.UTF_8);
     }
 
     @Test // §8: the unlabelled metrics that alerts and dashboards use
