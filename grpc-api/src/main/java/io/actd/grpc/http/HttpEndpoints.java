@@ -100,11 +100,22 @@ public final class HttpEndpoints {
         if (request.method().equals(HttpMethods.OPTIONS)) {
             return completed(request, access.withCors(request, HttpResponse.create()));
         }
-        var refusal = pages.refusal(request);
+        var refusal = refusal(request);
         if (refusal != null) return completed(request, refusal);
         // A call may wait for long, and no budget counts the body from which it was decoded.
         var head = request.withEntity(HttpEntities.EMPTY);
         return respond(request).thenApply(response -> access.withCors(head, response));
+    }
+
+    /**
+     * Returns the response to a request of a foreign web page, or null. A browser loads the console's scripts with an
+     * origin, which differs from the host behind some proxies. These files are the same for everybody.
+     */
+    private @Nullable HttpResponse refusal(HttpRequest request) {
+        var refusal = pages.refusal(request);
+        if (refusal == null) return null;
+        var handler = handlerOf(request, RequestTarget.raw(request));
+        return handler == null || handler.authenticates() ? refusal : pages.refusal(request.removeHeader("Origin"));
     }
 
     /**

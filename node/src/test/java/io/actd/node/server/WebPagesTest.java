@@ -62,6 +62,14 @@ class WebPagesTest {
         assertEquals(200, get(port, "/ui/", "m1.example:" + port, DIRECT));
     }
 
+    @Test
+    void proxyReplacesTheHost_consoleLoadsItsScripts() throws Exception {
+        int port = PORTS.get("client");
+        var headers = BROWSER + "Origin: http://proxy.example\r\n";
+        assertEquals(200, get(port, "/ui/app.js", "127.0.0.1:" + port, headers));
+        assertEquals(403, get(port, "/v1/kv/a", "127.0.0.1:" + port, headers));
+    }
+
     private static String url(String name) {
         return "http://127.0.0.1:" + PORTS.get(name);
     }
