@@ -1,5 +1,6 @@
 package io.actd.cli.backup;
 
+import com.google.common.base.Strings;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
 import com.google.common.io.MoreFiles;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -31,8 +33,10 @@ import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * The objects under one prefix of an S3 bucket; names are relative to the prefix. This is the only class that uses the
@@ -48,6 +52,8 @@ final class ObjectStore implements AutoCloseable {
     private static final long MIN_BYTES_PER_SECOND = 100_000;
 
     private static final Pattern URL = Pattern.compile("s3://([\\w.-]+)((?:/(?!\\.\\.?(?:/|$))[^/]+)*)/*");
+
+    private record UploadMarker(String key, @Nullable String uploadId) {}
 
     private final S3Client client;
     private final String bucket;
@@ -92,17 +98,33 @@ final class ObjectStore implements AutoCloseable {
         }
     }
 
-    /** Returns the size of each object, sorted by name. */
+    /** Returns the size of each object, sorted by name. Fails unless the server sends the whole listing. */
     SortedMap<String, Long> list() throws IOException {
         return call("list", "", () -> {
             var sizes = new TreeMap<String, Long>();
-            var pages = client.listObjectsV2Paginator(
-                    request -> request.bucket(bucket).prefix(prefix));
-            for (var object : pages.contents()) {
+            Listing.forEach(this::listObjects, object -> {
                 if (object.key().startsWith(prefix)) sizes.put(object.key().substring(prefix.length()), object.size());
-            }
+            });
             return sizes;
         });
+    }
+
+    private Listing.Page<S3Object, String> listObjects(@Nullable String token) {
+        var page = client.listObjectsV2(
+                request -> request.bucket(bucket).prefix(prefix).continuationToken(token));
+        return new Listing.Page<>(
+                page.contents(), page.isTruncated(), Strings.emptyToNull(page.nextContinuationToken()));
+    }
+
+    private Listing.Page<MultipartUpload, UploadMarker> listUploads(String start, @Nullable UploadMarker after) {
+        var page = client.listMultipartUploads(request -> {
+            request.bucket(bucket).prefix(prefix + start);
+            if (after != null) request.keyMarker(after.key()).uploadIdMarker(after.uploadId());
+        });
+        var next = Strings.isNullOrEmpty(page.nextKeyMarker())
+                ? null
+                : new UploadMarker(page.nextKeyMarker(), Strings.emptyToNull(page.nextUploadIdMarker()));
+        return new Listing.Page<>(page.uploads(), page.isTruncated(), next);
     }
 
     /** Returns the content of a small object; empty if it does not exist. */
@@ -207,14 +229,12 @@ final class ObjectStore implements AutoCloseable {
     void abortUploads(String start, Predicate<String> names) throws IOException {
         call("abort the uploads to", start, () -> {
             try {
-                var pages = client.listMultipartUploadsPaginator(
-                        request -> request.bucket(bucket).prefix(prefix + start));
-                for (var upload : pages.uploads()) {
+                Listing.<MultipartUpload, UploadMarker>forEach(after -> listUploads(start, after), upload -> {
                     var key = upload.key();
-                    if (!key.startsWith(prefix) || !names.test(key.substring(prefix.length()))) continue;
+                    if (!key.startsWith(prefix) || !names.test(key.substring(prefix.length()))) return;
                     client.abortMultipartUpload(
                             request -> request.bucket(bucket).key(key).uploadId(upload.uploadId()));
-                }
+                });
             } catch (S3Exception e) {
                 if (e.statusCode() >= 500 && e.statusCode() != 501) throw e;
                 // rclone responds with 404 until the bucket has had an upload.

@@ -87,6 +87,25 @@ class ObjectStoreTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "<NextContinuationToken>a</NextContinuationToken><NextKeyMarker>a</NextKeyMarker>"})
+    void truncatedListingWithoutANewToken_fails(String token) throws Exception {
+        var page = ("<Result><IsTruncated>true</IsTruncated>" + token + "</Result>").getBytes(StandardCharsets.UTF_8);
+        HttpHandler truncating = exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, page.length);
+                exchange.getResponseBody().write(page);
+            }
+        };
+        try (var server = serve(truncating);
+                var store = ObjectStore.open(URL, log::add)) {
+            var objects = assertThrows(IOException.class, store::list);
+            assertTrue(objects.getMessage().contains("its listing is truncated"), objects::getMessage);
+            var uploads = assertThrows(IOException.class, () -> store.abortUploads("", name -> true));
+            assertTrue(uploads.getMessage().contains("its listing is truncated"), uploads::getMessage);
+        }
+    }
+
     @Test
     void serverAltersObjects_backupDoesNotStart() throws Exception {
         var objects =
