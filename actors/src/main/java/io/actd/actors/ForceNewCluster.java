@@ -9,8 +9,10 @@ import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
+import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
 import io.actd.statemachine.cluster.ConfChanges;
+import io.actd.statemachine.kv.RevisionJump;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Turns a member into a single-member cluster after its peers were lost (spec OP-52). New committed conf changes remove
- * all other members and make this member a voter. Data and IDs are kept.
+ * all other members and make this member a voter. Data and IDs are kept. The revision jumps, because the peers may have
+ * acknowledged revisions that this member lacks.
  *
  * <p>The saved commit index may be behind the writes that were acknowledged, so the entries after it are committed too,
  * as a new leader would do. The exception is an uncommitted conf change, which might remove this member. It is
@@ -67,8 +70,8 @@ record ForceNewCluster(
         long knownTerm = Math.max(recovered.hardState().currentTerm(), state.appliedTerm());
         long term = Incarnation.recoveryTerm(knownTerm, nowMillis);
         var changes = new ArrayList<Entry>();
-        // This replaces the discarded entries even if the membership needs no change.
-        changes.add(new Entry(term, kept + 1, Entry.Type.NORMAL, Payload.EMPTY));
+        var jump = CommandPayload.of(new RevisionJump(nowMillis).request());
+        changes.add(new Entry(term, kept + 1, Entry.Type.NORMAL, jump));
         for (long other : others) append(changes, kept, term, ConfChanges.remove(0, other));
         if (learner) append(changes, kept, term, ConfChanges.promote(0, self));
         return new ForceNewCluster(

@@ -98,7 +98,8 @@ class BackupIT {
             try (var client = servers.launch(config).awaitReady().connect()) {
                 var restored = client.all(0);
                 assertEquals(keyValues, restored.getKvsList());
-                assertEquals(written, restored.getHeader().getRevision());
+                assertTrue(restored.getHeader().getRevision() > written + WRITES);
+                assertEquals(keyValues, client.all(written).getKvsList());
             }
         } finally {
             saving.destroyForcibly();

@@ -193,7 +193,9 @@ class MigrationIT {
 
         // Only one member starts from the snapshot. Its peers get all data from it.
         var actd = servers.configureCluster(ServerUnderTest.ACTD, 3);
-        actdutl(restore(snapshot(first), actd.get(1)).toArray());
+        var keepingRevisions = new ArrayList<>(restore(snapshot(first), actd.get(1)));
+        keepingRevisions.add("--bump-revision=0");
+        actdutl(keepingRevisions.toArray());
         var members = Members.start(servers, actd).members();
         Members.awaitEqualHashes(members);
         for (var member : members) assertEquals(before, Contents.of(member));

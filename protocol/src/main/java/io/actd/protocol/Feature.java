@@ -44,7 +44,10 @@ public enum Feature {
     /** An entry can be exempt from the alarm NOSPACE. */
     NOSPACE_EXEMPTION(18, "0.6.0"),
     /** The state limits what the entries that are exempt from NOSPACE may add. */
-    EXEMPT_USAGE(19, "0.7.0");
+    EXEMPT_USAGE(19, "0.7.0"),
+
+    /** The revision can jump after a recovery, and the skipped revisions count as compacted (ADR 30). */
+    REVISION_JUMP(20, "0.7.0");
 
     private final int level;
     private final String since;
@@ -104,6 +107,7 @@ public enum Feature {
                     COMMAND_NOT_SET -> ETCD;
             case QUOTA_SET, UNDO, MEMBERSHIP_SET, MEMBER_DRAIN, MANAGED_UPDATE -> EXTENSIONS;
             case STANDBY_UPDATE -> STANDBY;
+            case REVISION_JUMP -> REVISION_JUMP;
         };
     }
 

@@ -14,6 +14,7 @@ import io.actd.statemachine.cluster.ClusterCommands;
 import io.actd.statemachine.kv.Compact;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.kv.Put;
+import io.actd.statemachine.kv.RevisionJump;
 import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.lease.CheckpointLeases;
 import io.actd.statemachine.lease.LeaseGrant;
@@ -90,6 +91,7 @@ public final class Commands {
             case DELETE_RANGE -> new DeleteRange(entry.getDeleteRange());
             case TXN -> new Txn(entry.getTxn(), entry.getPutOptions());
             case COMPACTION -> new Compact(entry.getCompaction());
+            case REVISION_JUMP -> new RevisionJump(entry.getUnixMillis());
             case LEASE_GRANT ->
                 new LeaseGrant(entry.getLeaseGrant(), entry.getHeader().getID());
             case LEASE_REVOKE -> new LeaseRevoke(entry.getLeaseRevoke(), entry.getLeaseGrantIdsList());

@@ -2,6 +2,7 @@ package io.actd.statemachine;
 
 import com.google.common.collect.Iterables;
 import com.google.common.io.Closer;
+import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.buffer.BufferedBackend;
@@ -18,6 +19,7 @@ import io.actd.raft.invariant.Invariant;
 import io.actd.statemachine.cluster.ConfChangeEvaluator;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.cluster.V2Entry;
+import io.actd.statemachine.kv.RevisionJump;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.range.ResponseHeaders;
 import java.io.IOException;
@@ -213,7 +215,8 @@ public final class StateMachine implements AutoCloseable {
         ApplyResult applied;
         try {
             applied = switch (entry.type()) {
-                case NORMAL -> applyCommand(entry.payload());
+                case NORMAL ->
+                    entry.payload().bytes().length == 0 ? applyNoOp(entry.term()) : applyCommand(entry.payload());
                 case CONF_CHANGE -> applyConfChange(entry.payload());
             };
         } catch (CorruptStoreException e) {
@@ -231,8 +234,16 @@ public final class StateMachine implements AutoCloseable {
         return applied;
     }
 
+    /** Applies a new leader's no-op entry (§8, spec FM-15). The first one after a restore makes the revision jump. */
+    private ApplyResult applyNoOp(long term) {
+        var backend = view.current.backend;
+        if (backend.get(Bucket.META, RevisionJump.PENDING) == null) return ApplyResult.NONE;
+        var result = applyCommand(CommandPayload.of(new RevisionJump(term).request()));
+        backend.delete(Bucket.META, RevisionJump.PENDING);
+        return result;
+    }
+
     private ApplyResult applyCommand(Payload payload) {
-        if (payload.bytes().length == 0) return ApplyResult.NONE; // a new leader's no-op entry (§8, spec FM-15)
         var v2Entry = payload instanceof CommandPayload ? null : V2Entry.parse(payload.bytes());
         var entry = v2Entry == null ? CommandPayload.requestOf(payload) : v2Entry.toV3();
         if (entry == null) return ApplyResult.NONE;

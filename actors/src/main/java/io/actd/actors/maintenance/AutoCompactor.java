@@ -122,7 +122,7 @@ public final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.
         samples.addLast(member.state().store().revision());
         if (samples.size() > schedule.retainedTicks() + 1) samples.removeFirst();
         if (ticksUntilDue > 0) ticksUntilDue--;
-        long due = samples.getFirst() - schedule.retainedRevisions();
+        long due = member.state().store().jumps().minus(samples.getFirst(), schedule.retainedRevisions());
         if (ticksUntilDue > 0 || due <= 0 || !member.status().isLeader() || proposed) return;
         if (due == compactedTo) ticksUntilDue = schedule.periodTicks();
         else propose(due);

@@ -340,11 +340,14 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         var readers = watchers.unsynced.endPage();
         var page = scanned.result();
         if (page == null) throw new IllegalStateException("history could not be read", scanned.failure());
-        long compacted = source.store().get().compactedRevision();
+        var store = source.store().get();
+        long compacted = store.compactedRevision();
         for (int i = 0; i < readers.size(); i++) {
             var watch = readers.get(i);
             if (!watchers.unsynced.contains(watch)) continue; // canceled during the read
-            if (!page.selected().isEmpty()) {
+            if (watch.startsAtLostRevision(store)) {
+                cancelAsCompacted(watch, Math.max(compacted, store.jumps().ceiling(watch.next)));
+            } else if (!page.selected().isEmpty()) {
                 onHistory(watch, page.storeRevision(), page.selected().get(i));
             } else if (watch.next < compacted) {
                 onCompacted(watch, compacted);
@@ -368,8 +371,12 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private void onCompacted(Watcher watch, long compactedRevision) {
         if (watch.isUnaffectedByCompaction(source.store().get(), watch.next, compactedRevision)) {
             watchers.advance(watch, compactedRevision + 1, source.revision());
-            return;
+        } else {
+            cancelAsCompacted(watch, compactedRevision);
         }
+    }
+
+    private void cancelAsCompacted(Watcher watch, long compactedRevision) {
         watchers.cancel(watch);
         outgoing.add(WatchResponses.compacted(source.headers().at(0), watch.spec.id(), compactedRevision));
     }

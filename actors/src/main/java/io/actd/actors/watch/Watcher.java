@@ -74,6 +74,14 @@ final class Watcher {
         return state == State.LIVE && spec.startRevision() <= published && sentRevision <= published;
     }
 
+    /**
+     * Returns whether the client may have seen changes that a recovery has lost (spec W-41). That includes the first
+     * lost revision, because some clients resume at the last revision that they know, and not at the next one.
+     */
+    boolean startsAtLostRevision(MvccStore store) {
+        return next == spec.startRevision() && store.jumps().isLost(next);
+    }
+
     /** Returns whether a watch from this revision could continue after the compaction, without loss (spec W-39). */
     boolean isUnaffectedByCompaction(MvccStore store, long fromRevision, long compactedRevision) {
         return spec.range().isSingle() && store.isUnchanged(spec.range().key(), fromRevision, compactedRevision);
@@ -83,7 +91,7 @@ final class Watcher {
      * Returns whether the client would miss nothing if it had to resume the watch on another stream now (spec W-40).
      */
     boolean isResumable(MvccStore store) {
-        if (resumeRevision == 0) return false;
+        if (resumeRevision == 0 || store.jumps().isLost(resumeRevision)) return false;
         long compacted = store.compactedRevision();
         return resumeRevision >= compacted
                 || (!store.isIndexReleased() && isUnaffectedByCompaction(store, resumeRevision, compacted));

@@ -8,6 +8,8 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.mvcc.checkpoint.StrayRecords;
+import io.actd.persistence.mvcc.revision.RevisionJumps;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMetadata;
@@ -15,6 +17,7 @@ import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.ConsistentIndex;
 import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.cluster.ConfChanges;
+import io.actd.statemachine.kv.RevisionJump;
 import io.actd.statemachine.restore.WalTail;
 import io.actd.statemachine.snapshot.BoltSnapshot;
 import java.io.IOException;
@@ -22,7 +25,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +51,10 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
         try (var created = DataDirBuilder.begin(target, null)) {
             var log = member.readWal();
             try (var backend = member.open(log)) {
+                if (backend.get(Bucket.META, RevisionJump.PENDING) != null) {
+                    throw CommandException.error("the revision of this restored member has not jumped yet:"
+                            + " start its cluster once, or restore it with --bump-revision");
+                }
                 var snapshotMetadata = snapshotMetadata(backend);
                 var rest = WalTail.after(snapshotMetadata.index(), log);
                 boolean hasQuotas = StoreFile.BUCKETS.stream()
@@ -72,10 +81,16 @@ record Exporter(Path dataDir, @Nullable Path walDir) {
     }
 
     private static List<String> omitted(Backend backend) {
-        return StoreFile.BUCKETS.stream()
+        var omitted = StoreFile.BUCKETS.stream()
                 .filter(named -> !named.bucket().isEtcd() && hasRecords(backend, named.bucket()))
                 .map(NamedBucket::lostInExport)
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        long jump = RevisionJumps.decode(backend.get(Bucket.META, RevisionJumps.RECORD))
+                .lastEndUpTo(Long.MAX_VALUE);
+        if (jump > RevisionRecords.decodeRevision(backend.get(Bucket.META, RevisionRecords.SCHEDULED))) {
+            omitted.add("the revisions that a recovery has lost: etcd accepts them until you compact at " + jump);
+        }
+        return omitted;
     }
 
     private static void requireKnownToEtcd(Entry entry, boolean hasQuotas) {

@@ -176,6 +176,10 @@ final class LogReplayer implements AutoCloseable {
         if (state.appliedRevision() < target.revision()) {
             throw CommandException.error("the backup ends before revision " + target.revision());
         }
+        // A standby's series continues when the revision of its source jumps.
+        if (state.store().jumps().isLost(target.revision())) {
+            throw CommandException.error("revision " + target.revision() + " was skipped by a recovery");
+        }
         flush(machine);
     }
 

@@ -3,6 +3,7 @@ package io.actd.cli.actdutl;
 import io.actd.cli.common.CommandException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -41,28 +42,31 @@ final class NewMemberOptions {
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description = "adds N to the revision, so that clients never see a revision reused")
-    long bumpRevision;
+            description = "0 keeps the revision, so that lost revisions are used again; more adds N to it. By default,"
+                    + " the revision jumps when the cluster starts, and the history stays readable")
+    @Nullable
+    Long bumpRevision;
 
     @Option(
             names = "--mark-compacted",
-            description =
-                    "marks the bumped revision as compacted, which cancels old watches; required with --bump-revision")
+            description = "compacts the history at the bumped revision; required with a positive --bump-revision")
     boolean markCompacted;
 
     /** Creates the member's data directory, and returns a message for the user that names the source. */
     String restore(
             String source, Path snapshot, boolean check, Restorer.ChangeSource laterChanges, Consumer<String> warnings)
             throws IOException {
-        if (bumpRevision < 0) throw CommandException.error("--bump-revision must not be negative");
-        if (markCompacted != bumpRevision > 0) {
+        var bump = bumpRevision == null ? OptionalLong.empty() : OptionalLong.of(bumpRevision);
+        if (bump.orElse(0) < 0) throw CommandException.error("--bump-revision must not be negative");
+        if (markCompacted != bump.orElse(0) > 0) {
             throw CommandException.badArguments("--mark-compacted required if --revision-bump > 0");
         }
         var initialMembers = InitialMembers.of(name, initialCluster, token, peerUrls);
         var target = dataDir == null ? Path.of(name + ".etcd") : dataDir;
-        long revision = new Restorer(snapshot, check, bumpRevision, initialMembers, laterChanges)
+        long revision = new Restorer(snapshot, check, new NewMember(initialMembers, bump), laterChanges)
                 .writeTo(target, walDir, warnings);
-        return "restored " + source + " to " + target + ", revision " + revision + "; start it with --name " + name
+        return "restored " + source + " to " + target + ", revision " + revision
+                + (bump.isEmpty() ? ", which jumps when the cluster starts" : "") + "; start it with --name " + name
                 + " --data-dir " + target + (walDir == null ? "" : " --wal-dir " + walDir);
     }
 }

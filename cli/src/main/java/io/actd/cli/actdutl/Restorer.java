@@ -17,10 +17,9 @@ import org.jspecify.annotations.Nullable;
  * FM-82).
  *
  * @param check whether the snapshot must have a correct checksum
- * @param bumpRevision the number to add to the revision
  * @param laterChanges adds the changes after the snapshot
  */
-record Restorer(Path file, boolean check, long bumpRevision, InitialMembers initialMembers, ChangeSource laterChanges) {
+record Restorer(Path file, boolean check, NewMember member, ChangeSource laterChanges) {
     /** Adds changes to a store that was filled from a snapshot. */
     @FunctionalInterface
     interface ChangeSource {
@@ -50,7 +49,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers init
         try (var store = target.newStore()) {
             long revision = laterChanges.addTo(store, copy(file, store));
             long fingerprint = ByteBuffer.wrap(result(checked)).getLong();
-            return new NewMember(initialMembers, bumpRevision).finish(target, store, revision, fingerprint, warnings);
+            return member.finish(target, store, revision, fingerprint, warnings);
         }
     }
 

@@ -14,6 +14,7 @@ import io.actd.persistence.backend.split.SplitBackend;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.persistence.mvcc.checkpoint.IndexCheckpoint;
 import io.actd.persistence.mvcc.revision.KeyChange;
+import io.actd.persistence.mvcc.revision.RevisionJumps;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.protocol.mvcc.KeyValue;
@@ -38,9 +39,15 @@ final class RevisionCopier {
     private long lastRevision = 1;
     private long unnamedRevision;
     private boolean hasMarkers;
+    private RevisionJumps jumps = RevisionJumps.NONE;
 
     RevisionCopier(StoreBuilder target) {
         this.target = target;
+    }
+
+    /** Names gaps in the numbering that are no sign of damage. */
+    void expect(RevisionJumps known) {
+        jumps = known;
     }
 
     boolean isLost(KeyValue kv) {
@@ -157,7 +164,9 @@ final class RevisionCopier {
                 int sub = RevisionKeys.sub(key);
                 boolean follows = main == RevisionKeys.main(previous)
                         ? sub == RevisionKeys.sub(previous) + 1
-                        : main == RevisionKeys.main(previous) + 1 && sub == 0 && !isCut(source, previous);
+                        : main == jumps.ceiling(RevisionKeys.main(previous) + 1)
+                                && sub == 0
+                                && !isCut(source, previous);
                 if (!follows) lastGap = sub == 0 ? main - 1 : main;
                 progress.add(copyCurrent(records));
             }

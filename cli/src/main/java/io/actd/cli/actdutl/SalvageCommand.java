@@ -70,9 +70,9 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description = "adds N to the revision and compacts there, so that clients read"
-                    + " all keys again (default ${DEFAULT-VALUE})")
-    long bumpRevision = 1_000_000_000;
+            description = "adds N to the revision, instead of raising it as far as a restore does")
+    @Nullable
+    Long bumpRevision;
 
     @Option(
             names = "--allow-stale",
@@ -92,7 +92,9 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
         if (dataDir == null || outputDir == null) {
             throw CommandException.badArguments("salvage requires --data-dir and --output-dir");
         }
-        if (bumpRevision <= 0) throw CommandException.badArguments("--bump-revision must be positive");
+        if (bumpRevision != null && bumpRevision <= 0) {
+            throw CommandException.badArguments("--bump-revision must be positive");
+        }
         if (!List.of("simple", "json").contains(format())) {
             throw new CommandException(CommandException.BAD_VALUE, "unsupported output format");
         }

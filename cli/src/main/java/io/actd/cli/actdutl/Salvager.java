@@ -10,11 +10,13 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.backend.split.SplitBackend;
+import io.actd.persistence.mvcc.revision.RevisionJumps;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.Member;
 import io.actd.statemachine.ConsistentIndex;
+import io.actd.statemachine.kv.RevisionJump;
 import io.actd.statemachine.restore.StoreBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +40,12 @@ import org.jspecify.annotations.Nullable;
  * @param keysOnly whether the user accepts the third case
  * @param allowStale whether the user accepts lost changes whose keys are unknown
  */
-record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long bumpRevision, Report report) {
+record Salvager(
+        StoppedMember source,
+        boolean keysOnly,
+        boolean allowStale,
+        @Nullable Long bumpRevision,
+        Report report) {
     /** The TTL of a lease whose record is lost. */
     static final long NEW_LEASE_SECONDS = 600;
 
@@ -85,7 +93,8 @@ record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long
                 for (var alarm : state.alarms().active(AlarmType.CORRUPT)) {
                     store.removeIf(Bucket.ALARM, key -> Arrays.equals(key, alarm.toByteArray()));
                 }
-                long revision = new NewMember(members, bumpRevision)
+                long revision = new NewMember(
+                                members, OptionalLong.of(bump(state.store().revision())))
                         .finish(
                                 target,
                                 store,
@@ -96,6 +105,12 @@ record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long
                         state.store().keyCount(), revision, state.auth().enabled(), members);
             }
         }
+    }
+
+    /** The history may lack the changes of lost keys, so it is compacted, unlike that of a restore. */
+    private long bump(long revision) {
+        if (bumpRevision != null) return bumpRevision;
+        return new RevisionJump(ENVIRONMENT.clock().epochMillis()).target(revision) - revision;
     }
 
     private SalvagedState fill(StoreBuilder store, @Nullable DamagedStore old, @Nullable Backend main, DamagedWal wal)
@@ -123,6 +138,7 @@ record Salvager(StoppedMember source, boolean keysOnly, boolean allowStale, long
         var watermark = main == null ? null : SplitBackend.Watermark.read(main);
         var revisions = old.openRevisions(watermark != null && watermark.stored() ? watermark.newest() : null);
         long compacted = compactedRevision(revisions.records(), Bucket.CLUSTER);
+        if (main != null) copier.expect(RevisionJumps.decode(main.get(Bucket.META, RevisionJumps.RECORD)));
         // Damage in its log takes the main database back in time. It can catch up only with the entries and the
         // revisions since then.
         if (main != null && watermark != null && (applied >= wal.snapshotIndex() || wal.isCompleteAfter(applied))) {

@@ -102,7 +102,7 @@ public record RestorePoint(
         return null;
     }
 
-    /** A restored cluster reuses revisions, so the same revision can be a different state in each series. */
+    /** After a restore with {@code --bump-revision 0}, a revision can be a different state in each series. */
     private static @Nullable RestorePoint at(List<BackupSeries> all, long revision) throws IOException {
         var found = new ArrayList<RestorePoint>();
         for (var series : all) {

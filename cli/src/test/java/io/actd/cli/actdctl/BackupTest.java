@@ -298,7 +298,8 @@ class BackupTest {
             assertEquals(then, keyValues(restored, 0));
             assertTrue(
                     restored.run("lease", "timetolive", lease, "--keys").out().contains("granted with TTL(600s)"));
-            assertEquals(middle + 1, revisionAfterPut(restored));
+            assertEquals(then, keyValues(restored, middle));
+            assertTrue(revisionAfterPut(restored) > last + 1);
         }
         try (var member = restored("last")) {
             assertEquals(
@@ -487,7 +488,7 @@ class BackupTest {
         stopBackup();
         var url = server.clientUrls().getFirst();
         server.close();
-        server = restored("new", url, peerUrl, "--at", first);
+        server = restored("new", url, peerUrl, "--at", first, "--bump-revision=0");
         put("k", "other");
         save(Duration.ofHours(1));
         await(() -> log.stream().anyMatch(line -> line.contains("the store was restored")));

@@ -146,7 +146,7 @@ class RestoredExtensionsTest {
                 run(server, "auth enable");
                 run(server, "--user root:pw snapshot save " + original);
                 backup.awaitSaved();
-                try (var member = restored(backup, "new")) {
+                try (var member = restored(backup, "new", "--bump-revision=0")) {
                     run(member, "--user root:pw snapshot save " + copy);
                     assertEquals(
                             1, run(member, "--user root:pw member list").lines().count());

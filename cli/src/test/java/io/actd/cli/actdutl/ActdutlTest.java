@@ -289,6 +289,12 @@ class ActdutlTest {
     }
 
     @Test
+    void restoredMemberThatHasNotJumped_isNotExported() {
+        restore();
+        assertFails(1, "the revision of this restored member has not jumped", run("export", directory.resolve("new")));
+    }
+
+    @Test
     void restoredMember_defragmentsAndNeedsNoMigration() throws IOException {
         var dataDir = directory.resolve("new");
         restore();

@@ -144,7 +144,7 @@ class SalvageTest {
             var range = call(member, "kv/range", "{\"key\":\"aw==\"}");
             assertEquals("dg==", range.at("/kvs/0/value").asText());
             assertEquals(before.get("cluster_id"), range.at("/header/cluster_id"));
-            assertEquals(1_000_000_002, range.at("/header/revision").asLong());
+            assertTrue(range.at("/header/revision").asLong() >= 1_000_000_002);
             assertTrue(range.at("/header/raft_term").asLong()
                     > before.get("raft_term").asLong());
             assertTrue(call(member, "kv/range", "{\"key\":\"aw==\",\"revision\":2}")
@@ -362,6 +362,16 @@ class SalvageTest {
                 Files.write(file, original);
             }
         }
+    }
+
+    @Test
+    void revisionHasJumped_lostRevisionsAreNoDamage() throws Exception {
+        copyFixture("rocksdb");
+        var flags = flags(old, "rocksdb");
+        flags.put("force-new-cluster", "true");
+        Actd.start(flags).close();
+        ENVIRONMENT.disk().delete(old.resolve(STORE + "checkpoint"));
+        assertSalvaged(salvage());
     }
 
     private void assertOutcome(String damagedFile) throws IOException {

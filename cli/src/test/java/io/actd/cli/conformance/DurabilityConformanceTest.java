@@ -153,7 +153,7 @@ class DurabilityConformanceTest {
                 () -> checkRestore(
                         copies.resolve("from-backup"),
                         expected,
-                        copy -> backup.restore(copy.dataDir(), copy.peerUrl())),
+                        copy -> backup.restore(copy.dataDir(), copy.peerUrl(), "--bump-revision=0")),
                 () -> checkRestore(copies.resolve("from-snapshot"), expected, this::restoreSnapshot),
                 () -> {
                     // From now on, the log is too short for a new member.
@@ -185,6 +185,7 @@ class DurabilityConformanceTest {
             "snapshot",
             "restore",
             server.saveSnapshot().toString(),
+            "--bump-revision=0",
             "--data-dir=" + copy.dataDir(),
             "--initial-cluster=default=" + copy.peerUrl(),
             "--initial-advertise-peer-urls=" + copy.peerUrl()

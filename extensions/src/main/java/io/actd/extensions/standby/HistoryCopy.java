@@ -49,9 +49,12 @@ final class HistoryCopy {
 
     /** Returns whether the standby is at this revision, and has compared it as far as it has events. */
     boolean isConfirmedAt(long revision) {
-        // A revision without events is the first one, or was compacted.
+        // A revision without events is the first one, ends a jump, or was compacted.
+        var store = member.store();
         return revision == startRevision
-                && (hasSeenStart || startRevision <= Math.max(1, member.store().compactedRevision()));
+                && (hasSeenStart
+                        || store.jumps().lastEndUpTo(revision) == revision
+                        || startRevision <= Math.max(1, store.compactedRevision()));
     }
 
     void addEvent(Event event) {
@@ -74,7 +77,8 @@ final class HistoryCopy {
         if (revision <= completeRevision) return;
         requireSameStart();
         long previous = proposer.lastRevision();
-        if (revision != previous && revision != previous + 1) {
+        boolean isJump = value.length == 0 && (hasAdvanced() || isConfirmedAt(startRevision));
+        if (!isJump && revision != previous && revision != previous + 1) {
             throw new StandbyException("the source has sent revision " + revision + " after " + previous);
         }
         proposer.add(key, value);

@@ -92,7 +92,8 @@ final class OtherClients {
         var activities = new ArrayList<String>();
         int writes = 0;
         var example = "";
-        for (long revision = afterRevision + 1; revision <= lastRevision; revision++) {
+        var jumps = member.store().jumps();
+        for (long revision = afterRevision + 1; revision <= lastRevision; revision = jumps.ceiling(revision + 1)) {
             var key = forwarded.contains(revision) ? "" : keyWrittenAt(revision);
             if (key.isEmpty()) continue;
             writes++;

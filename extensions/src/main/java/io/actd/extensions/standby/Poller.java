@@ -68,7 +68,10 @@ record Poller(Attempt attempt, SourceMember from, UpdateProposer proposer) {
     private CompletionStage<Void> copyCompaction() {
         long known = member().store().compactedRevision();
         return from.header(member())
-                .thenCompose(header -> from.compactedRevision(known, header.getRevision()))
+                .thenCompose(header -> from.compactedRevision(
+                        known,
+                        Math.min(header.getRevision(), member().revision()),
+                        member().store().jumps()))
                 .thenCompose(compacted -> compacted > known && compacted <= member().revision()
                         ? proposer.compact(compacted)
                         : Stages.done());

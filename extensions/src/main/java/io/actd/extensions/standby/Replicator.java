@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>one endless watch, if the standby is up to date. The pass ends when the standby falls behind.
  *   <li>the first response of many watches, which begin about 1 000 revisions apart. One round serves them all.
- *   <li>a snapshot, if even one round would block the source for long.
+ *   <li>a snapshot, if even one round would block the source for long, or if its revision has jumped. No watch reports
+ *       a jump.
  * </ul>
  *
  * <p>The instance outlives its attempts. It is confined to their actor, apart from {@link #isResumed}.
@@ -118,7 +119,8 @@ final class Replicator {
         private CompletionStage<Long> currentRevision() {
             long compacted = member.store().compactedRevision();
             return from.header(member).thenCompose(header -> {
-                var isStillCompacted = compacted > 1 ? from.isCompacted(compacted - 1) : Stages.of(true);
+                var isStillCompacted =
+                        compacted > 1 ? from.isCompacted(member.store().jumps().minus(compacted, 1)) : Stages.of(true);
                 return isStillCompacted.thenApply(isCompacted -> {
                     if (!isCompacted) throw StandbyException.compactionUndone(compacted);
                     return header.getRevision();
@@ -129,8 +131,27 @@ final class Replicator {
         private CompletionStage<Void> pass(long current) {
             var history = new HistoryCopy(member, proposer);
             long missing = current - proposer.lastRevision();
-            if (missing < STRIDE) mayTakeSnapshot = true;
-            if (missing < STRIDE || !usesManyWatches) return watchEndlessly(history, current);
+            if (missing >= STRIDE) {
+                return hasJumped(current)
+                        .thenCompose(jumped -> jumped ? readSnapshot(history) : readBacklog(history, current));
+            }
+            mayTakeSnapshot = true;
+            return watchEndlessly(history, current);
+        }
+
+        /**
+         * Returns whether most of the backlog consists of lost revisions. A watch fails at a smaller jump, after which
+         * the backlog is shorter.
+         */
+        private CompletionStage<Boolean> hasJumped(long current) {
+            long copied = proposer.lastRevision();
+            return from.isCompacted(copied + (current - copied) / 2)
+                    .thenCompose(isGone -> isGone ? from.isCompacted(copied).thenApply(too -> !too) : Stages.of(false));
+        }
+
+        private CompletionStage<Void> readBacklog(HistoryCopy history, long current) {
+            long missing = current - proposer.lastRevision();
+            if (!usesManyWatches) return watchEndlessly(history, current);
             if (!mayTakeSnapshot) return watchBacklog(history, missing);
             return from.status()
                     .thenCompose(status ->

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.extensions.standby.source.SourceTransport;
+import io.actd.persistence.mvcc.revision.RevisionJumps;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthStatusRequest;
@@ -149,18 +150,25 @@ record SourceMember(SourceTransport transport, URI url, SourceLogin login, Execu
     /**
      * Returns the source's compacted revision if it is above {@code known} and 1, and otherwise {@code known}. It
      * searches with reads, because a hash or a watch of old revisions would make the source read its whole history.
+     *
+     * @param current the last revision to search. A later compaction gives {@code known}
+     * @param jumps those up to {@code current}, whose lost revisions would look compacted
      */
-    CompletionStage<Long> compactedRevision(long known, long current) {
+    CompletionStage<Long> compactedRevision(long known, long current, RevisionJumps jumps) {
         long low = Math.max(1, known);
-        return isCompacted(low).thenCompose(hasMoved -> hasMoved ? search(low, current, known) : Stages.of(known));
+        return isCompacted(low)
+                .thenCompose(hasMoved -> hasMoved ? search(low, current, known, jumps) : Stages.of(known));
     }
 
-    private CompletionStage<Long> search(long low, long high, long known) {
+    private CompletionStage<Long> search(long low, long high, long known, RevisionJumps jumps) {
         // Another compaction during the search may have moved the boundary.
-        if (high - low <= 1) return isCompacted(high).thenApply(hasMoved -> hasMoved ? known : high);
+        if (high - low <= 1) {
+            long found = jumps.ceiling(high);
+            return isCompacted(found).thenApply(hasMoved -> hasMoved ? known : found);
+        }
         long middle = low + (high - low) / 2;
-        return isCompacted(middle)
-                .thenCompose(isGone -> isGone ? search(middle, high, known) : search(low, middle, known));
+        return isCompacted(jumps.ceiling(middle))
+                .thenCompose(isGone -> isGone ? search(middle, high, known, jumps) : search(low, middle, known, jumps));
     }
 
     /** Returns whether this member no longer has a revision. The read is serializable. */

@@ -9,12 +9,14 @@ import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.auth.AuthTable;
+import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.InternalCommand;
@@ -146,9 +148,7 @@ record Update(StandbyUpdate request) implements InternalCommand {
             var key = record.getKey().toByteArray();
             boolean valid = isValid(key, record.getValue().toByteArray())
                     && ReadRevision.before(previous).isBefore(ReadRevision.before(key))
-                    && (seeding
-                            || (RevisionKeys.main(key) == revision + 1
-                                    && !record.getValue().isEmpty()));
+                    && (seeding || continues(state, batch, record));
             EtcdError.INVALID_REQUEST.throwIf(!valid, "the source has sent a malformed record");
             previous = key;
         }
@@ -160,8 +160,24 @@ record Update(StandbyUpdate request) implements InternalCommand {
             }
             var events = write(state, Iterables.concat(table.fragmentRecords(), batch.getRecordsList()), seeding);
             table.deleteFragments();
-            return seeding ? withoutEvents(state.store()) : new Result(DONE.response(), null, events);
+            return seeding || events == null ? withoutEvents(state.store()) : new Result(DONE.response(), null, events);
         };
+    }
+
+    /** Returns whether a record belongs to the next revision, or is a jump and the only record of its entry. */
+    private static boolean continues(State state, StandbyUpdate.Records batch, StandbyUpdate.Record record) {
+        if (!record.getValue().isEmpty()) {
+            return RevisionKeys.main(record.getKey().toByteArray())
+                    == state.store().revision() + 1;
+        }
+        return copiesJumps(state)
+                && batch.getRecordsCount() == 1
+                && !batch.getFragment()
+                && batch.getAfterKey().isEmpty();
+    }
+
+    private static boolean copiesJumps(State state) {
+        return ClusterTable.of(state).allows(Feature.REVISION_JUMP);
     }
 
     private static boolean isValid(byte[] key, byte[] value) {
@@ -180,7 +196,7 @@ record Update(StandbyUpdate request) implements InternalCommand {
                 && kv.getVersion() < MAX_REVISION;
     }
 
-    /** Returns the events of the last revision. */
+    /** Returns the events of the last revision, or null if that is a jump. */
     private static @Nullable RevisionEvents write(
             State state, Iterable<StandbyUpdate.Record> records, boolean seeding) {
         var store = state.store();
@@ -188,6 +204,13 @@ record Update(StandbyUpdate request) implements InternalCommand {
         var txn = store.write();
         for (var record : records) {
             var key = record.getKey().toByteArray();
+            if (RevisionKeys.main(key) <= store.revision()) continue; // a jump is all that its revision has
+            if (record.getValue().isEmpty() && copiesJumps(state)) {
+                txn.commit();
+                store.jumpTo(RevisionKeys.main(key));
+                txn = store.write();
+                continue;
+            }
             if (RevisionKeys.main(key) > store.revision() + 1) {
                 txn.commit();
                 store.skipTo(RevisionKeys.main(key) - 1);

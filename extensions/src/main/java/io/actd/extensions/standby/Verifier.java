@@ -67,7 +67,7 @@ record Verifier(Attempt attempt, UpdateProposer proposer) {
                         HashKVRequest.getDefaultInstance(),
                         SourceMember.SCAN_TIMEOUT))
                 .thenCompose(theirs -> {
-                    if (compacted > Math.max(1, theirs.getCompactRevision())) {
+                    if (compacted > Math.max(1, compactedOf(theirs))) {
                         throw StandbyException.compactionUndone(compacted);
                     }
                     return ownHash(theirs)
@@ -75,6 +75,11 @@ record Verifier(Attempt attempt, UpdateProposer proposer) {
                                     ? onAgreement(from, revisionOf(theirs), differing)
                                     : onDifference(from, theirs, ours, differing));
                 });
+    }
+
+    /** etcd can compact at a lost revision. The standby then compacts at the end of the jump, with the same hash. */
+    private long compactedOf(HashKVResponse hash) {
+        return attempt.member.store().jumps().ceiling(hash.getCompactRevision());
     }
 
     private static long revisionOf(HashKVResponse hash) {
@@ -87,7 +92,7 @@ record Verifier(Attempt attempt, UpdateProposer proposer) {
         var member = attempt.member;
         long revision = revisionOf(theirs);
         return attempt.await(member.awaitRevision(revision, CATCH_UP_TIMEOUT)).thenCompose(current -> {
-            var hash = member.store().compactor().incrementalHash(revision, theirs.getCompactRevision());
+            var hash = member.store().compactor().incrementalHash(revision, compactedOf(theirs));
             return attempt.repeat(() -> Stages.of(hash.step())).thenApply(done -> hash.value()
                     .orElseThrow(
                             () -> new StandbyException("a compaction has interrupted the comparison of the hashes")));

@@ -77,7 +77,9 @@ public record Changes(ChangesRequest request) implements Query {
         var after = Position.endOf(request.getAfterRevision() == 0 ? compacted : request.getAfterRevision());
         var before = Position.endOf(request.getToRevision() == 0 ? revision : request.getToRevision());
         EtcdError.FUTURE_REVISION.throwIf(Math.max(after.main(), before.main()) > revision);
-        EtcdError.COMPACTED.throwIf(before.main() < compacted);
+        var jumps = state.store().jumps();
+        EtcdError.COMPACTED.throwIf(
+                before.main() < compacted || jumps.isLost(after.main()) || jumps.isLost(before.main()));
         if (!request.getPageToken().isEmpty()) {
             var token = request.getPageToken().asReadOnlyByteBuffer();
             var last = new Position(token.getLong(), token.getInt());

@@ -50,7 +50,8 @@ final class UndoPlan {
         EtcdError.FUTURE_REVISION.throwIf(Math.max(to, since) > revision);
         EtcdError.INVALID_REQUEST.throwIf(
                 guarded && since < to, "unchanged_since must be the revision of a dry run, and not before to_revision");
-        EtcdError.COMPACTED.throwIf(to < store.compactedRevision());
+        EtcdError.COMPACTED.throwIf(
+                store.checkRevision(to) != null || store.jumps().isLost(since));
         long keys = store.count(KeyRange.of(request.getKey(), request.getRangeEnd()));
         EtcdError.UNDO_TOO_LARGE.throwIf(
                 keys > MAX_RANGE_KEYS,

@@ -76,6 +76,33 @@ class StandbyFaultsIT extends StandbyTestBase {
         }
     }
 
+    @Test
+    void sourceWhoseRevisionJumps_isFollowedUnlessTheStandbyHasALostRevision() throws IOException {
+        var actd = startSource(ServerUnderTest.ACTD, 1);
+        try (var link = new TcpProxy(urls(source))) {
+            actd.put("a", "1");
+            actd.put("a", "2");
+            var snapshot = snapshot(actd);
+            var copy = startStandby(1, "--standby-of=" + link.url(), "--standby-hash-interval=2s");
+            awaitEqualContents();
+            restoreSource(snapshot, "");
+            awaitEqualContents();
+            actd.put("a", "lost");
+
+            diverge(link, "has compacted", () -> restoreSource(snapshot, ""));
+            actd.put("b", "1");
+            try (var client = actd.connect();
+                    var reader = copy.connect()) {
+                client.compact(3);
+                awaitEqualContents();
+                assertEquals(client.all(3).getKvsList(), reader.all(3).getKvsList());
+                fails("has been compacted", () -> reader.all(4));
+                client.compact(4);
+                awaitEqualContents();
+            }
+        }
+    }
+
     private void restoreSource(Path snapshot, String flags) {
         var etcd = source.member(0);
         etcd.kill9();

@@ -154,7 +154,10 @@ class DataDirCopyTest {
 
         /** Checks every revision that is not compacted, and returns the current one. */
         long verify() {
-            long current = revision();
+            return verifyUpTo(revision());
+        }
+
+        long verifyUpTo(long current) {
             try {
                 for (long revision = current; revision > 1; revision--) {
                     var expected = new TreeMap<Long, KeyValue>();
@@ -273,9 +276,17 @@ class DataDirCopyTest {
         var refused = assertThrows(StartupException.class, () -> Actd.start(flags));
         assertTrue(refused.getMessage().contains("--force-new-cluster"), refused::getMessage);
         flags.put("force-new-cluster", "true");
-        assertStartsAt(11, flags, 1);
+        long jumped;
+        try (var member = Running.start(flags)) {
+            member.verifyUpTo(11);
+            assertEquals(member.all(11).getKvsList(), member.all(0).getKvsList());
+            jumped = member.revision();
+        }
+        assertTrue(jumped > 11);
         flags.remove("force-new-cluster");
-        assertStartsAt(12, flags, 1);
+        try (var member = Running.start(flags)) {
+            assertEquals(jumped, member.revision());
+        }
     }
 
     /** A new WAL has all of its entries, so the member would rebuild the damaged store as an empty one. */

@@ -1,6 +1,7 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
@@ -22,6 +23,8 @@ import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.persistence.mvcc.read.ReadTxn;
 import io.actd.persistence.mvcc.read.RecordCache;
 import io.actd.persistence.mvcc.read.StoreReader;
+import io.actd.persistence.mvcc.revision.RevisionJumps;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.protocol.EtcdError;
@@ -160,6 +163,11 @@ public final class MvccStore {
         return compactor.compactedRevision();
     }
 
+    /** Returns the jumps of the revision. A jump is listed before {@link #revision} reaches its end. */
+    public RevisionJumps jumps() {
+        return compactor.jumps();
+    }
+
     /** Returns the number of live keys. */
     public long keyCount() {
         return keyCount;
@@ -278,6 +286,18 @@ public final class MvccStore {
         if (newRevision > revision) revision = newRevision;
     }
 
+    /**
+     * Advances the revision without a change, and marks the skipped revisions as {@linkplain RevisionJumps lost}.
+     * Writer thread only, and not during a write.
+     *
+     * @param newRevision above {@link #revision}
+     */
+    public void jumpTo(long newRevision) {
+        compactor.addJump(revision, newRevision);
+        backend.put(Bucket.KEY, RevisionKeys.start(newRevision), new byte[0]);
+        finish(newRevision, 0, 1, RevisionKeys.PUT_LENGTH);
+    }
+
     void finish(long newRevision, long addedKeys, long newRecords, long newBytes) {
         writing = false;
         if (newRevision == revision) return;
@@ -289,7 +309,7 @@ public final class MvccStore {
 
     /**
      * Returns the error of a read at this revision: {@link EtcdError#COMPACTED}, {@link EtcdError#FUTURE_REVISION}, or
-     * null if it is readable.
+     * null if it is readable. A lost revision counts as compacted.
      */
     public @Nullable EtcdError checkRevision(long atRevision) {
         return checkRevision(atRevision, revision);
@@ -297,19 +317,22 @@ public final class MvccStore {
 
     private @Nullable EtcdError checkRevision(long atRevision, long current) {
         if (atRevision > current) return EtcdError.FUTURE_REVISION;
-        return atRevision > 0 && atRevision < compactedRevision() ? EtcdError.COMPACTED : null;
+        boolean gone = atRevision > 0 && (atRevision < compactedRevision() || jumps().isLost(atRevision));
+        return gone ? EtcdError.COMPACTED : null;
     }
 
     /**
-     * Accepts a compaction, so that reads below it fail from now on. Writer thread only.
+     * Accepts a compaction, so that reads below it fail from now on. For a lost revision it compacts at the end of the
+     * jump, so that the compacted revision is always readable. Writer thread only.
      *
      * @return null if it was accepted, otherwise the error (spec C-1)
      */
     public @Nullable EtcdError compact(long atRevision) {
         var error = checkCompaction(atRevision);
         if (error != null) return error;
-        compactor.schedule(atRevision);
-        for (var listener : listeners) listener.onCompacted(atRevision);
+        long compacted = jumps().ceiling(atRevision);
+        compactor.schedule(compacted);
+        for (var listener : listeners) listener.onCompacted(compacted);
         return null;
     }
 
@@ -346,7 +369,7 @@ public final class MvccStore {
 
     /**
      * Returns whether the index proves that a key has existed without a change in these revisions, both inclusive. They
-     * may be compacted. Nothing is known about those before a restore with {@code --bump-revision}.
+     * may be compacted. Nothing is known about those before a jump, or a restore with {@code --bump-revision}.
      */
     public boolean isUnchanged(ByteString key, long fromRevision, long toRevision) {
         long modRevision = indexReader.modRevisionAt(key, toRevision);

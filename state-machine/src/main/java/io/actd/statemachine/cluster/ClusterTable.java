@@ -227,7 +227,7 @@ public final class ClusterTable {
      *
      * @throws IllegalStateException if this server does not support it, and so must not apply the rest of the log
      */
-    void setVersion(ServerVersion decided) {
+    public void setVersion(ServerVersion decided) {
         version = requireSupported(decided);
         backend.put(Bucket.CLUSTER, CLUSTER_VERSION, RecordCodec.utf8(decided.toString()));
         storeStorageVersion();

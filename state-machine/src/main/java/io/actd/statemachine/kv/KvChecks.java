@@ -32,6 +32,7 @@ final class KvChecks {
             EtcdError.FUTURE_REVISION.throwIf(revision > before.revision); // spec TX-9
             EtcdError.COMPACTED.throwIf(
                     revision != 0 && revision < state.store().compactedRevision());
+            EtcdError.COMPACTED.throwIf(revision != 0 && state.store().jumps().isLost(revision));
             if (!op.hasRequestPut()) continue;
             var put = op.getRequestPut();
             // The lease is checked before the key (spec P-2, P-5 to P-7).

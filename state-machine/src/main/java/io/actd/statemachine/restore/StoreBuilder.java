@@ -17,6 +17,7 @@ import io.actd.statemachine.snapshot.PlaceholderFile;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -70,7 +71,10 @@ public final class StoreBuilder implements AutoCloseable {
      * the same.
      */
     public void retainPlaceholder() {
-        if (placeholder != null) RevisionRecords.retainPlaceholder(placeholder, this::put);
+        // A replayed log may have written a later one.
+        var retained = flush().get(Bucket.META, RevisionRecords.PLACEHOLDER);
+        if (placeholder == null || (retained != null && Arrays.compareUnsigned(retained, placeholder) > 0)) return;
+        RevisionRecords.retainPlaceholder(placeholder, this::put);
     }
 
     /** Returns a warning for each type of alarm that is active in the store. */

@@ -58,7 +58,7 @@ class RestoreIT {
                     """.formatted(url));
             assertEquals(2L, Ledger.<Long>ask(Ledger.of(withSecondStore, "p"), Ledger.Ask.SEQUENCE));
         }
-        restore("plain", 0);
+        restore("plain", "--bump-revision=0");
         ActorSystem idle;
         try (var member = member("plain")) {
             for (var command : List.<Object>of(new Ledger.Save("lost"), new Ledger.Delete(2))) {
@@ -76,9 +76,12 @@ class RestoreIT {
             assertEquals(List.of("kept"), Ledger.ask(Ledger.of(idle, "p"), Ledger.Ask.EVENTS));
             assertTrue(join(new ActdHealthCheck(idle).get()));
         }
-        restore("bumped", 1_000_000_000);
+        restore("bumped");
         try (var member = member("bumped")) {
             assertNoticed(idle);
+            // The offset of a tagged event must have room for the revision after the jump.
+            long revision = ActdStore.get(application()).store().put("marker", "");
+            assertEquals(revision, TagOffset.revision(TagOffset.of(revision, 1)));
         }
     }
 
@@ -113,8 +116,8 @@ class RestoreIT {
         return new ExternalMember(command, Map.of(), dir.resolve(data + ".log")).awaitReady();
     }
 
-    private void restore(String data, long bump) {
-        run(
+    private void restore(String data, String... flags) {
+        var command = new ArrayList<>(List.of(
                 "../../bin/actdutl",
                 "snapshot",
                 "restore",
@@ -122,9 +125,9 @@ class RestoreIT {
                 "--data-dir=" + dir.resolve(data),
                 "--name=m",
                 "--initial-cluster=m=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl,
-                "--bump-revision=" + bump,
-                "--mark-compacted=" + (bump > 0));
+                "--initial-advertise-peer-urls=" + peerUrl));
+        command.addAll(List.of(flags));
+        run(command.toArray(String[]::new));
     }
 
     private void run(String... command) {

@@ -16,6 +16,7 @@ import io.actd.persistence.mvcc.index.KeyIndex;
 import io.actd.persistence.mvcc.index.PackedKeyMap;
 import io.actd.persistence.mvcc.revision.KeyChange;
 import io.actd.persistence.mvcc.revision.KeyValueDecoder;
+import io.actd.persistence.mvcc.revision.RevisionJumps;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.mvcc.revision.WriteListener;
@@ -23,6 +24,7 @@ import io.actd.persistence.mvcc.space.RecordCount;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -193,8 +195,8 @@ public final class StoreLoader {
             if (history.lease != 0) leases.put(key, history.lease);
             return history;
         });
-        // The placeholder and the tombstones at the compacted revision are stored, but not indexed.
-        if (placeholderRevision >= 0) count(placeholderRevision, RevisionKeys.PUT_LENGTH);
+        // The placeholders and the tombstones at the compacted revision are stored, but not indexed.
+        countPlaceholders(segments.getLast().trailer().revision());
         try (var records = backend.scan(
                 Bucket.KEY,
                 RevisionKeys.start(Math.max(0, finishedRevision)),
@@ -215,6 +217,15 @@ public final class StoreLoader {
         restored = all;
         restoredHeapBytes = heapBytes();
         LOG.atInfo().addKeyValue("revision", lastMain).log("loaded the key index from its checkpoint");
+    }
+
+    private void countPlaceholders(long checkpointRevision) {
+        var jumps = RevisionJumps.decode(backend.get(Bucket.META, RevisionJumps.RECORD));
+        LongStream.concat(jumps.all().stream().mapToLong(RevisionJumps.Jump::to), LongStream.of(placeholderRevision))
+                .distinct()
+                .filter(main -> main >= 0 && main <= checkpointRevision)
+                .filter(main -> backend.get(Bucket.KEY, RevisionKeys.start(main)) != null)
+                .forEach(main -> count(main, RevisionKeys.PUT_LENGTH));
     }
 
     /** @param recordBytes 0 for a tombstone, and for the placeholder without a key */

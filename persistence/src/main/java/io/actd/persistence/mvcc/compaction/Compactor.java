@@ -7,6 +7,7 @@ import io.actd.persistence.mvcc.checkpoint.IndexCheckpoint;
 import io.actd.persistence.mvcc.checkpoint.LoadedStore;
 import io.actd.persistence.mvcc.index.KeyIndex;
 import io.actd.persistence.mvcc.read.OpenReads;
+import io.actd.persistence.mvcc.revision.RevisionJumps;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.mvcc.space.StoreSpace;
@@ -31,6 +32,9 @@ public final class Compactor {
     /** The revision of the {@link RevisionRecords#retainPlaceholder retained placeholder}, or -1. */
     public volatile long placeholderRevision;
 
+    /** [persistent] The end of each has a placeholder. */
+    private volatile RevisionJumps jumps;
+
     final StoreSpace space;
     final IndexCheckpoint checkpoint;
     final OpenReads openReads;
@@ -47,6 +51,7 @@ public final class Compactor {
         this.environment = loaded.environment();
         this.index = loaded.index();
         this.placeholderRevision = loaded.placeholderRevision();
+        this.jumps = RevisionJumps.decode(backend.get(Bucket.META, RevisionJumps.RECORD));
         this.space = space;
         this.checkpoint = checkpoint;
         this.openReads = openReads;
@@ -60,6 +65,22 @@ public final class Compactor {
     /** Returns the revision of the last accepted compaction, or -1. It advances before anything is deleted. */
     public long compactedRevision() {
         return compactedRevision;
+    }
+
+    /** Returns the jumps of the revision. */
+    public RevisionJumps jumps() {
+        return jumps;
+    }
+
+    /** Records a jump, and retains the placeholder at its end. Writer thread only. */
+    public void addJump(long from, long to) {
+        // The placeholder of --bump-revision is listed as a jump that skips nothing, for hashes of earlier revisions.
+        boolean isUnlisted = placeholderRevision > jumps.lastEndUpTo(from);
+        var earlier = isUnlisted ? jumps.plus(placeholderRevision - 1, placeholderRevision) : jumps;
+        jumps = earlier.plus(from, to);
+        placeholderRevision = to;
+        backend.put(Bucket.META, RevisionJumps.RECORD, jumps.encode());
+        RevisionRecords.retainPlaceholder(RevisionKeys.start(to), backend::put);
     }
 
     /** Accepts a compaction that the store has checked. Writer thread only. */
@@ -121,11 +142,17 @@ public final class Compactor {
 
     /** Returns whether etcd's index would have no key at this revision, which changes the records that it hashes. */
     boolean hasNoKeyAt(long atRevision) {
-        return placeholderRevision < 0 && index.all().count(atRevision) == 0;
+        return placeholderAt(atRevision) < 0 && index.all().count(atRevision) == 0;
     }
 
-    /** Returns whether a record is a placeholder of {@code --bump-revision} that a compaction removes. */
-    boolean isObsoletePlaceholder(byte[] recordKey, int valueBytes) {
-        return valueBytes == 0 && RevisionKeys.main(recordKey) != placeholderRevision;
+    /** Returns whether a record is a placeholder that a later one has replaced by this revision. */
+    boolean isObsoletePlaceholder(byte[] recordKey, int valueBytes, long atRevision) {
+        return valueBytes == 0 && RevisionKeys.main(recordKey) != placeholderAt(atRevision);
+    }
+
+    /** A later jump must not change the result, because the members apply it at different times. */
+    private long placeholderAt(long atRevision) {
+        long newest = placeholderRevision;
+        return newest <= atRevision || jumps.all().isEmpty() ? newest : jumps.lastEndUpTo(atRevision);
     }
 }

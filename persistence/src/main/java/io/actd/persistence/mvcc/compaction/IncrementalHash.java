@@ -9,11 +9,13 @@ import java.util.OptionalInt;
  */
 public final class IncrementalHash {
     private final Compactor compactor;
+    private final long revision;
     private final long compactedRevision;
     private final ChecksumScan scan;
 
     IncrementalHash(Compactor compactor, long revision, long compactedRevision) {
         this.compactor = compactor;
+        this.revision = revision;
         this.compactedRevision = compactedRevision;
         // Of the compacted records, etcd hashes those that are still current. If no key exists, it hashes all that are
         // left.
@@ -30,7 +32,7 @@ public final class IncrementalHash {
         if (RevisionKeys.main(recordKey) > compactedRevision) return true;
         return !obsolete
                 && !RevisionKeys.isTombstone(recordKey)
-                && !compactor.isObsoletePlaceholder(recordKey, valueBytes);
+                && !compactor.isObsoletePlaceholder(recordKey, valueBytes, revision);
     }
 
     /** Returns the hash, or empty if it is not finished or a compaction has invalidated it. */

@@ -117,8 +117,9 @@ public final class PhysicalCompaction {
         long main = RevisionKeys.main(recordKey);
         boolean tombstone = RevisionKeys.isTombstone(recordKey);
         // A watch that starts at the compacted revision must see its deletions.
-        boolean deleted =
-                obsolete || (tombstone && main < revision) || compactor.isObsoletePlaceholder(recordKey, valueBytes);
+        boolean deleted = obsolete
+                || (tombstone && main < revision)
+                || compactor.isObsoletePlaceholder(recordKey, valueBytes, revision);
         if (deleted) {
             deletions.delete(Bucket.KEY, recordKey.clone());
             batch = batch.plusRecord((long) recordKey.length + valueBytes);

@@ -67,6 +67,7 @@ public final class RevisionRecords {
 
     /** Returns whether the other methods can decode a record of bucket {@code meta}. */
     public static boolean isValidMeta(byte[] key, byte[] value) {
+        if (Arrays.equals(key, RevisionJumps.RECORD)) return RevisionJumps.isValid(value);
         return !isCompactionKey(key) || RevisionKeys.isValid(value);
     }
 

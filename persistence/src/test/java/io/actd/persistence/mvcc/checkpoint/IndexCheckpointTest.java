@@ -296,6 +296,34 @@ final class IndexCheckpointTest {
         assertTrue(member.store.isUnchanged(key(0).key(), bumped, bumped));
     }
 
+    @Test
+    void revisionJumpsTwice_countsAndHashesSurviveRestartsAndCompactions() {
+        put(member, 0, 1, 10);
+        bumpRevision(true);
+        member.compactAll();
+        long bumped = member.store.revision();
+        long hash = member.hash(bumped);
+        member.store.jumpTo(1L << 40);
+        member.store.jumpTo(1L << 41);
+        fill(300);
+        assertRestarts(true);
+        assertEquals(hash, member.hash(bumped));
+
+        member.store.jumpTo(1L << 42);
+        member.flush();
+        assertRestarts(true);
+        assertEquals(1L << 42, member.store.revision());
+
+        member.store.compact((1L << 40) + 1);
+        assertEquals(1L << 41, member.store.compactedRevision());
+        hash = member.hash(0);
+        member.compactAll();
+        assertEquals(hash, member.hash(0));
+        assertRestarts(true);
+        compact();
+        assertEquals(KEYS + 1, member.store.space().recordCount());
+    }
+
     private void bumpRevision(boolean retained) {
         long revision = member.store.revision() + 1000;
         var batch = new WriteBatch();
