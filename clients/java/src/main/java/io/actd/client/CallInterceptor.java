@@ -39,5 +39,10 @@ public interface CallInterceptor {
          * the request started. A request that was sent to several members can have several responses.
          */
         default void onResponse(long clusterId, long revision) {}
+
+        /** Like {@link #onResponse(long, long)}, which it calls by default, but also has the header's Raft term. */
+        default void onResponse(long clusterId, long revision, long raftTerm) {
+            onResponse(clusterId, revision);
+        }
     }
 }

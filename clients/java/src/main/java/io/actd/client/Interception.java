@@ -40,7 +40,7 @@ final class Interception {
         var header = linearizableHeader(request, response);
         if (header == null) return;
         for (var listener : listeners) {
-            logFailure(() -> listener.onResponse(header.getClusterId(), header.getRevision()));
+            logFailure(() -> listener.onResponse(header.getClusterId(), header.getRevision(), header.getRaftTerm()));
         }
     }
 
