@@ -230,7 +230,7 @@ class ActdutlTest {
     void snapshotOfActd_restoresItsFeatureLevel(@TempDir Path store) throws IOException {
         var version = ServerVersion.of(Feature.EXTENSIONS);
         saveSnapshotAt(version, store);
-        assertEquals(0, restore().exitCode);
+        assertEquals(0, restore("--bump-revision=0").exitCode);
         var environment = DataDirBuilder.ENVIRONMENT;
         try (var restored =
                 BackendFactory.NATIVE.open(directory.resolve("new/member/snap/db-0000000000000000"), environment)) {
