@@ -12,7 +12,7 @@ import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.auth.SimpleTokens;
 import io.actd.statemachine.operation.AuthInfo;
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the user behind a caller's credentials, in the applied state (spec ). Thread-safe. */
@@ -132,14 +132,15 @@ record Authenticator(ReadApi member, AuthConfig config) {
      *
      * @param forStatus whether the operation only reports a status, so that a token of StatusAuthenticate suffices
      */
-    AuthChecks permissions(Caller caller, boolean forStatus, AuthChecks.Mode mode, Consumer<AuthInfo> onIdentified) {
+    AuthChecks permissions(
+            Caller caller, boolean forStatus, AuthChecks.Mode mode, BiConsumer<AuthInfo, AuthState> onIdentified) {
         var auth = member.state().auth();
         return new AuthChecks(
                 auth,
                 Suppliers.memoize(() -> {
                     EtcdError.INVALID_AUTH_TOKEN.throwIf(!forStatus && auth.enabled() && isStatusToken(token(caller)));
                     var identity = identify(caller, auth);
-                    onIdentified.accept(identity);
+                    onIdentified.accept(identity, auth);
                     return identity;
                 }),
                 member.state().leases(),

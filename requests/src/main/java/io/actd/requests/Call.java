@@ -14,6 +14,7 @@ import io.actd.requests.scheduler.Client;
 import io.actd.requests.scheduler.Flow;
 import io.actd.requests.scheduler.Requester;
 import io.actd.statemachine.auth.AuthChecks;
+import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
@@ -82,6 +83,9 @@ public final class Call implements Requester {
 
     private @Nullable Client client;
     private @Nullable AuthChecks permissions;
+    /** Null unless this is a stream or a lock, and a user has been identified. */
+    private volatile @Nullable CallOwner owner;
+
     private boolean blocking;
     /** Null without {@link #drainBeforeFailure}. */
     private volatile @Nullable Drain drain;
@@ -164,6 +168,27 @@ public final class Call implements Requester {
      */
     public void authorize(Operation other) {
         nested(other, caller).permissions();
+    }
+
+    /**
+     * Returns whether the user who has begun this stream or this wait for a lock may still make the request. The token
+     * may have expired, but it counts as revoked once the user is deleted or its password is set.
+     */
+    public boolean isStillPermitted(Operation other) {
+        var known = root.owner;
+        var call = known == null ? nested(other, caller) : nestedAs(known.identity(), other);
+        try {
+            var auth = call.checkPermissions(AuthChecks.Mode.FULL).auth();
+            return known == null || !known.isLoggedOut(auth);
+        } catch (RequestException denied) {
+            return false;
+        }
+    }
+
+    /** Returns a nested call for the later steps of a stream, which go on after its token has expired. */
+    public Call withoutToken() {
+        var known = root.owner;
+        return known == null ? this : nestedAs(known.identity(), operation);
     }
 
     // The end of the client's call.
@@ -361,10 +386,13 @@ public final class Call implements Requester {
      * Records the authenticated user as the {@link #client}. That saves a second validation of the token, and corrects
      * the client if this member did not know the token at first.
      */
-    private void onIdentified(AuthInfo identity) {
-        if (caller.credentials() instanceof Caller.Credentials.Presented
+    private void onIdentified(AuthInfo identity, AuthState auth) {
+        if (caller.credentials() instanceof Caller.Credentials.Presented presented
                 && !identity.user().isEmpty()) {
             root.client = new Client(Client.Kind.USER, identity.user());
+            boolean mayLast =
+                    root.policy.audit() == Operation.AuditKind.LOCK || root.operation instanceof StreamOperation;
+            if (mayLast && root.owner == null) root.owner = CallOwner.of(identity, presented, auth);
         }
     }
 

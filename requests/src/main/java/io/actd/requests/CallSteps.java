@@ -445,7 +445,9 @@ final class CallSteps {
             // The request is held until now even if the client has gone. An endless stream has a budget of its own.
             if (stream.isEndless()) call.releaseRequest();
             else call.onClose(call::releaseRequest);
-            return failure == null ? responses : Source.<ResponseBody>failed(steps.clientError(failure));
+            return failure == null
+                    ? responses.map(new PermissionGuard(call, steps::clientError)::pass)
+                    : Source.<ResponseBody>failed(steps.clientError(failure));
         });
         return Source.completionStageSource(opened).mapMaterializedValue(stage -> NotUsed.getInstance());
     }

@@ -213,7 +213,7 @@ public final class RequestProcessor {
      */
     public CompletableFuture<Permissions> permissions(Caller caller) {
         Supplier<Permissions> find =
-                () -> authenticator.permissions(caller, false, AuthChecks.Mode.CURRENT_REVISION, identity -> {});
+                () -> authenticator.permissions(caller, false, AuthChecks.Mode.CURRENT_REVISION, (user, auth) -> {});
         if (!member.state().auth().enabled() || !authenticator.needsVerification(caller)) {
             return CompletableFuture.completedFuture(find.get());
         }

@@ -261,6 +261,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
         Membership changed = null;
         boolean timed = state.appliedIndex() < timedIndex;
         long compactedBefore = state.store().compactedRevision();
+        var authBefore = state.auth();
         long startNanos = clock.nanoTime();
         // A small entry can write a lot (DeleteRange, ignore_value), so written records count too.
         long endBytes = state.store().space().writtenBytes() + BATCH_BYTES;
@@ -301,6 +302,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
             }
         }
         publish(events, leaseChanges, compactedBefore);
+        if (state.auth() != authBefore) dependencies.watchHub().tell(new WatchHub.AuthChanged());
         if (timed || changed != null) owner.tell(new AppliedTo(state.appliedIndex(), changed));
         completions.forEach(Runnable::run);
         if (state.appliedTerm() > term) {

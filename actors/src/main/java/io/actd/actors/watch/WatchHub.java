@@ -32,8 +32,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * that it lags.
  *
  * <p>Senders: the applier sends {@link Published} before it responds to the writer, so that a watch created after that
- * response does not get the write (spec W-5). It also sends {@link Restored} and {@link Compacted}. The API layer sends
- * {@link Open}. The streams, which are children of the hub, send the rest.
+ * response does not get the write (spec W-5). It also sends {@link Restored}, {@link Compacted} and
+ * {@link AuthChanged}. The API layer sends {@link Open}. The streams, which are children of the hub, send the rest.
  *
  * <p>Bounds: the unacknowledged live messages of a stream are limited in number and in bytes. At the limit all its
  * watches become unsynced, and the stream is notified of the revision from which it must read history (spec W-32). The
@@ -62,6 +62,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     /** From the applier, after the revisions that precede it: the store has accepted a compaction. */
     public record Compacted() implements Command {}
 
+    /** From the applier: users or roles have changed, so some watches may have lost their permission. */
+    public record AuthChanged() implements Command {}
+
     /** From the API layer: spawns the stream of a new Watch RPC, and completes {@code opened} with it. */
     public record Open(WatchResponseSink sink, CompletableFuture<ActorRef<WatchStream.Command>> opened)
             implements Command {}
@@ -85,8 +88,10 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
 
     private record ProgressAllowed() implements Command {}
 
-    /** Limits the notifications after compactions to 10 000 a second on average. */
-    private static final Duration PROGRESS_PAUSE_PER_WATCH = Duration.ofNanos(100_000);
+    private record AuthCheckDue() implements Command {}
+
+    /** Limits the notifications after compactions, and the checks of idle watches, to 10 000 a second on average. */
+    private static final Duration PAUSE_PER_WATCH = Duration.ofNanos(100_000);
 
     private static final double GOLDEN_RATIO = 0.618033988749895;
 
@@ -115,6 +120,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     /** The compactions since progress was last reported, including the one that caused that; 0 after the pause. */
     private long recentCompactions;
 
+    private boolean authCheckScheduled;
     private long streamsOpened;
     private int watches;
     private int slowWatches;
@@ -145,6 +151,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
             case Restored restored -> onRestored(restored.revision());
             case Compacted compacted -> onCompacted();
             case ProgressAllowed allowed -> onProgressAllowed();
+            case AuthChanged changed -> onAuthChanged();
+            case AuthCheckDue due -> onAuthCheckDue();
             case Open open -> onOpen(open);
             case Join join -> onJoin(join);
             case Leave leave -> onLeave(leave);
@@ -236,11 +244,24 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private void onCompacted() {
         if (subscribers.isEmpty() || ++recentCompactions > 1) return;
         for (var stream : subscribers.keySet()) sendPublished(stream, ProgressNotifier.Cause.COMPACTION);
+        afterPause(new ProgressAllowed());
+    }
+
+    private void afterPause(Command message) {
         var self = getContext().getSelf();
-        source.clock()
-                .schedule(
-                        PROGRESS_PAUSE_PER_WATCH.multipliedBy(watches + subscribers.size()),
-                        () -> self.tell(new ProgressAllowed()));
+        source.clock().schedule(PAUSE_PER_WATCH.multipliedBy(watches + subscribers.size()), () -> self.tell(message));
+    }
+
+    /** Has the idle streams check their permissions soon. A stream that gets an event does not wait for this. */
+    private void onAuthChanged() {
+        if (subscribers.isEmpty() || authCheckScheduled) return;
+        authCheckScheduled = true;
+        afterPause(new AuthCheckDue());
+    }
+
+    private void onAuthCheckDue() {
+        authCheckScheduled = false;
+        for (var stream : subscribers.keySet()) stream.tell(new WatchStream.AuthChanged());
     }
 
     private void onProgressAllowed() {
@@ -306,6 +327,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private void onRestored(long revision) {
         Invariant.check(revision >= reportedRevision, "watch-restored-not-back", reportedRevision, revision);
         reportedRevision = revision;
+        onAuthChanged();
         if (revision <= publishedRevision) return; // already in the store when the first stream opened
         lagAll(subscribers.values(), publishedRevision + 1);
         publishedRevision = revision;

@@ -1,6 +1,7 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.dispatch.EventLoop;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
@@ -34,6 +35,19 @@ public interface WatchResponseSink {
     /** Returns the error if the client may not watch these keys now, or null if it may. */
     default @Nullable EtcdError authorize(RangeRequest range) {
         return null;
+    }
+
+    /**
+     * Returns an object that is replaced whenever users, roles or the switch for authentication change. It is called
+     * for each message of the stream, and must be cheap.
+     */
+    default Object authVersion() {
+        return this;
+    }
+
+    /** Returns whether the client may go on watching these keys, after {@link #authVersion} has changed. */
+    default boolean isStillPermitted(KeyRange range) {
+        return true;
     }
 
     /** Returns whether the client is known to resume a watch "from now on" at the revision of its created response. */

@@ -94,6 +94,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     /** From the hub: all events up to this revision were sent for this stream's registrations. */
     record PublishedUpTo(long revision, ProgressNotifier.Cause cause) implements Command {}
 
+    /** From the hub: users or roles have changed. It only wakes an idle stream, which checks at every message. */
+    record AuthChanged() implements Command {}
+
     /** The end of a read of the store. */
     sealed interface ReadResult extends Command {
         @Nullable
@@ -140,6 +143,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private @Nullable Future<?> historyRead;
 
+    /** The {@link WatchResponseSink#authVersion} in which all watches were permitted. */
+    private Object authVersion;
+
     static Behavior<Command> create(Dependencies dependencies, Duration progressInterval) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             // Fixed delay: after a process pause one notification is enough.
@@ -153,6 +159,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         this.source = dependencies.source();
         this.sink = dependencies.sink();
         this.hub = dependencies.hub();
+        this.authVersion = sink.authVersion();
         this.outgoing = new ResponseQueue(sink, source, dependencies.settings());
         this.watchers = new Watchers(dependencies, context.getSelf());
         var stream = new StreamContext(context, source, dependencies.settings(), watchers, outgoing);
@@ -190,7 +197,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             sink.fail(lost ? EtcdError.RECORD_LOST : EtcdError.STORE_CORRUPT);
             return false;
         }
+        if (!live.isLoading() || message instanceof Loaded) cancelDenied();
         switch (message) {
+            case AuthChanged changed -> {}
             case Request request -> requests.add(request);
             case Delivered delivered -> outgoing.onDelivered();
             case Drain drain -> progress.drain(drain);
@@ -241,6 +250,26 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         readHistory();
         outgoing.flush();
         watchers.reportCounts();
+    }
+
+    /**
+     * Cancels the watches that have lost their permission. A change of users is visible before any later revision is,
+     * so no event of such a revision gets past this check, whether it is live or from the history.
+     */
+    private void cancelDenied() {
+        var version = sink.authVersion();
+        if (version == authVersion) return;
+        authVersion = version;
+        for (var watch : List.copyOf(watchers.all())) {
+            if (sink.isStillPermitted(watch.spec.range())) continue;
+            watchers.cancel(watch);
+            if (watch.announced) {
+                var header = source.headers().at(Math.min(source.revision(), watch.next - 1));
+                outgoing.add(WatchResponses.canceled(header, watch.spec.id(), EtcdError.PERMISSION_DENIED));
+            } else {
+                reject(new RequestException(EtcdError.PERMISSION_DENIED));
+            }
+        }
     }
 
     // ---- requests of the client

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.actd.actors.dispatch.EventLoop;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -30,10 +32,13 @@ final class WatchClient implements WatchResponseSink {
     /** Responses that were read from the store when they were sent. */
     final AtomicInteger stored = new AtomicInteger();
 
+    final AtomicInteger permissionChecks = new AtomicInteger();
+
     /** The events of the last response that was in memory. */
     volatile SharedEvents lastEvents = SharedEvents.NONE;
 
     private volatile @Nullable ActorRef<WatchStream.Command> stream;
+    private volatile ByteString revoked = ByteString.EMPTY;
     private boolean reading = true;
     private @Nullable List<WatchResponse> unread;
     private final String name;
@@ -58,6 +63,7 @@ final class WatchClient implements WatchResponseSink {
         if (unread != null) throw new AssertionError("a second batch before Delivered");
         unread = responses.stream().map(this::readAll).toList();
         if (reading) read();
+        notifyAll();
     }
 
     private WatchResponse readAll(OutgoingResponse response) {
@@ -71,6 +77,27 @@ final class WatchClient implements WatchResponseSink {
     @Override
     public void fail(EtcdError error) {
         failures.add(error);
+    }
+
+    @Override
+    public Object authVersion() {
+        return revoked;
+    }
+
+    @Override
+    public boolean isStillPermitted(KeyRange range) {
+        permissionChecks.incrementAndGet();
+        return !range.key().equals(revoked);
+    }
+
+    /** Takes the permission for the watches that begin at this key. */
+    void revoke(String key) {
+        revoked = WatchFixture.bytes(key);
+    }
+
+    /** Waits until a batch has been sent that this client does not read. */
+    synchronized void awaitUnread() throws InterruptedException {
+        while (unread == null) wait();
     }
 
     void attach(ActorRef<WatchStream.Command> opened) {

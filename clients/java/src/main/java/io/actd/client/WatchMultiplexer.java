@@ -273,16 +273,19 @@ final class WatchMultiplexer {
     private void onCanceled(WatchState watcher, WatchResponse message) {
         String reason = ErrorClassifier.stripGoPrefix(message.getCancelReason());
         boolean login = ErrorClassifier.classify(Status.UNKNOWN.withDescription(reason)) == Action.LOGIN;
+        boolean denied = reason.contains("permission denied");
+        // A running watch is also denied if authentication was enabled or a password set, which a new login may mend.
+        boolean loginMayHelp = login || (denied && !message.getCreated());
         if (message.getCompactRevision() != 0) {
             resyncOrFail(
                     watcher,
                     new CompactedException(EtcdError.COMPACTED.text(), "OUT_OF_RANGE", message.getCompactRevision()));
-        } else if (login && calls.authToken().isEnabled()) {
+        } else if (loginMayHelp && calls.authToken().isEnabled()) {
             if (stream != null) stream.restart();
         } else {
             all.remove(watcher);
             watcher.fail(
-                    login || reason.contains("permission denied")
+                    login || denied
                             ? new AccessDeniedException(reason, "PERMISSION_DENIED")
                             : new StoreException(
                                     reason.isEmpty() ? "the server canceled the watch" : reason, "CANCELLED"));

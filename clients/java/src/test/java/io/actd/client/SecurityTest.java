@@ -3,6 +3,7 @@ package io.actd.client;
 import static io.actd.client.Keys.prefix;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,8 +16,11 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -115,6 +119,40 @@ class SecurityTest {
                 assertEquals("resumed", listener.next());
                 assertEquals("a=3", listener.next());
             }
+        }
+    }
+
+    @Test
+    void runningWatchIsDenied_resumesOnlyIfALoginPermitsIt() throws Exception {
+        String url = "http://127.0.0.1:" + Ports.free();
+        var settings = Settings.of(url).withTimeout(Duration.ofSeconds(30));
+        var listener = new WatchTest.RecordingListener();
+        var failure = new CompletableFuture<StoreException>();
+        try (var server = ServerUnderTest.ACTD.start(dir, url, Map.of());
+                var root = Store.connect(settings.withLogin("root", "secret"));
+                var guest = Store.connect(settings.withLogin("guest", "secret"))) {
+            user(root, "root", "root");
+            user(root, "guest", "nobody");
+            root.watch("a", listener);
+            guest.watch("a", new WatchListener() {
+                @Override
+                public void onChange(Change change) {
+                    failure.completeExceptionally(new AssertionError("the guest got " + change));
+                }
+
+                @Override
+                public void onError(StoreException cause) {
+                    failure.complete(cause);
+                }
+            });
+
+            root.auth().enable();
+            root.put("a", "1");
+
+            assertInstanceOf(AccessDeniedException.class, failure.get(60, TimeUnit.SECONDS));
+            var line = listener.next();
+            while (line.equals("interrupted") || line.equals("resumed")) line = listener.next();
+            assertEquals("a=1", line);
         }
     }
 

@@ -8,6 +8,7 @@ import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
@@ -198,6 +199,17 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
             } catch (RequestException denied) {
                 return denied.error();
             }
+        }
+
+        @Override
+        public Object authVersion() {
+            return call.member().state().auth();
+        }
+
+        @Override
+        public boolean isStillPermitted(KeyRange range) {
+            return call.isStillPermitted(WatchKeys.of(
+                    WatchCreateRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end())));
         }
 
         @Override

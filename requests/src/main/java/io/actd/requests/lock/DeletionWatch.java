@@ -1,10 +1,12 @@
 package io.actd.requests.lock;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.watch.OutgoingResponse;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
@@ -20,20 +22,26 @@ final class DeletionWatch implements WatchResponseSink {
     /** Completes when a key was or may have been deleted. The caller must then check which keys exist. */
     final CompletableFuture<Done> deletion = new CompletableFuture<>();
 
+    private final MemberApi member;
     private final BooleanSupplier allExist;
+    private final BooleanSupplier permitted;
 
     /**
      * Watches from the current revision, and checks once that the keys still exist. A watch from an earlier revision
      * would read all changes since then, which takes minutes if thousands of callers start waiting while others write.
+     *
+     * @param permitted whether the caller may go on waiting; asked when users or roles have changed
      */
-    DeletionWatch(ActorRef<WatchHub.Command> hub, List<ByteString> keys, BooleanSupplier allExist) {
+    DeletionWatch(MemberApi member, List<ByteString> keys, BooleanSupplier allExist, BooleanSupplier permitted) {
+        this.member = member;
         this.allExist = allExist;
+        this.permitted = permitted;
         for (var key : keys) {
             var create = WatchCreateRequest.newBuilder().setKey(key).addFilters(WatchCreateRequest.FilterType.NOPUT);
             var request = WatchRequest.newBuilder().setCreateRequest(create).build();
             tell(new WatchStream.Request(request, () -> {}));
         }
-        hub.tell(new WatchHub.Open(this, stream));
+        member.watchHub().tell(new WatchHub.Open(this, stream));
     }
 
     private void tell(WatchStream.Command command) {
@@ -54,11 +62,21 @@ final class DeletionWatch implements WatchResponseSink {
             if (!deleted && !response.getCanceled()) continue;
             close();
             if (WaitQueues.isRejected(response)) {
-                deletion.completeExceptionally(WaitQueues.failure(response.getCancelReason()));
+                deletion.completeExceptionally(WaitQueues.failure(response));
             } else {
                 deletion.complete(Done.getInstance());
             }
         }
+    }
+
+    @Override
+    public Object authVersion() {
+        return member.state().auth();
+    }
+
+    @Override
+    public boolean isStillPermitted(KeyRange range) {
+        return permitted.getAsBoolean();
     }
 
     @Override

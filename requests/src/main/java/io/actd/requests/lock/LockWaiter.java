@@ -9,6 +9,7 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.election.LeaderRequest;
 import io.actd.requests.Call;
 import io.actd.requests.Limit;
 import io.actd.requests.RpcException;
@@ -188,9 +189,10 @@ final class LockWaiter {
                     .deletion
                     .thenComposeAsync(deleted -> waitForPredecessor(entry, true), call.executor(Operation.Work.CHUNK));
         }
+        EtcdError.PERMISSION_DENIED.throwIf(waited && !isStillPermitted(entry));
         return waited
-                ? call.executeAs(
-                                user,
+                ? call.withoutToken()
+                        .execute(
                                 new Range(RangeRequest.newBuilder()
                                         .setKey(entry.key())
                                         .build()),
@@ -227,10 +229,18 @@ final class LockWaiter {
         if (firstWait) call.markBlocking(() -> abandon(entry));
         if (abandoned) throw WaitQueues.failure("context canceled");
         predecessorWatch = new DeletionWatch(
-                call.member().watchHub(),
+                call.member(),
                 List.of(predecessor, entry.key()),
-                () -> exists(predecessor, revision - 1) && exists(entry.key(), revision));
+                () -> exists(predecessor, revision - 1) && exists(entry.key(), revision),
+                () -> isStillPermitted(entry));
         return predecessorWatch;
+    }
+
+    /** Returns whether the caller may still read the queue and write its key. */
+    private boolean isStillPermitted(QueueEntry entry) {
+        var queue = LeaderRequest.newBuilder().setName(name).build();
+        return call.isStillPermitted(new ElectionLeader(queue, false))
+                && call.isStillPermitted(WaitQueues.withdraw(name, entry));
     }
 
     private synchronized void abandon(QueueEntry entry) {

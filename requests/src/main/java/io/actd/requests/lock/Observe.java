@@ -41,8 +41,9 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
         call.releaseWhenSent(observer.memory::close);
         observer.reserve(0);
         return Source.repeat(delegate())
-                .flatMapConcat(leader -> Source.completionStageSource(
-                        call.execute(leader, LeaderResponse.class).handle(observer::follow)))
+                .flatMapConcat(leader -> Source.completionStageSource(call.withoutToken()
+                        .execute(leader, LeaderResponse.class)
+                        .handle(observer::follow)))
                 .map(ResponseBody::of);
     }
 
@@ -90,7 +91,7 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
          */
         private Source<LeaderResponse, NotUsed> changes(WatchCreateRequest.Builder create) {
             return WatchKeys.of(create.setFragment(true))
-                    .open(call)
+                    .open(call.withoutToken())
                     .map(this::read)
                     .takeWhile(response -> !response.getCanceled())
                     .mapConcat(
@@ -107,7 +108,7 @@ public record Observe(LeaderRequest request) implements StreamOperation, Delegat
         private WatchResponse read(ResponseBody body) {
             if (body instanceof ResponseBody.Streamed) reserve(body.sizeBytes());
             var response = (WatchResponse) body.readAll();
-            if (WaitQueues.isRejected(response)) throw WaitQueues.failure(response.getCancelReason());
+            if (WaitQueues.isRejected(response)) throw WaitQueues.failure(response);
             return response;
         }
     }

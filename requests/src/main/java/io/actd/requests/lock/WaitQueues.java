@@ -61,6 +61,12 @@ final class WaitQueues {
         return keyRange(name).key().concat(ByteString.copyFromUtf8(Long.toString(leaseId, 16)));
     }
 
+    /** Returns the error for a watch that {@link #isRejected}. A denial has the same text as that of a new call. */
+    static RpcException failure(WatchResponse rejected) {
+        var denied = EtcdError.PERMISSION_DENIED.text();
+        return failure(rejected.getCancelReason().endsWith(denied) ? denied : rejected.getCancelReason());
+    }
+
     static RpcException failure(String text) {
         return new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, text));
     }

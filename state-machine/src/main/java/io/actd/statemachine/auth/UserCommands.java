@@ -68,8 +68,9 @@ public final class UserCommands {
             var user = withPassword(
                     AuthState.of(state).requireUser(request.getName()).toBuilder(), request.getHashedPassword());
             return change(state, AuthUserChangePasswordResponse.newBuilder()::setHeader, table -> {
-                table.put(user);
+                // In this order, so that no reader finds an old token together with the new password.
                 table.tokens().removeAllOf(request.getName());
+                table.put(user);
             });
         }
     }
