@@ -209,6 +209,73 @@ class LimitsTest {
     }
 
     @Test
+    void callsAreCancelledAtOnce_closesTheConnection() throws Exception {
+        try (var server = start(0, "actd.api.idle-frames-per-second = 5");
+                var socket = connect(server)) {
+            var all = new ByteArrayOutputStream();
+            for (int stream = 1; stream < 100; stream += 2) {
+                all.writeBytes(frame(HEADERS, 4, stream, headers("/etcdserverpb.KV/Put")));
+                all.writeBytes(frame(RST_STREAM, 0, stream, new byte[4]));
+            }
+            socket.getOutputStream().write(all.toByteArray());
+            assertTrue(awaitClosed(socket));
+            await("it is counted", () -> exceeded.containsKey(Limit.FRAMES));
+        }
+    }
+
+    @Test
+    void manyCallsAreCancelledAfterWaiting_connectionStaysOpen() throws Exception {
+        try (var server = start(0, "actd.api.idle-frames-per-second = 5");
+                var socket = connect(server)) {
+            for (int i = 0; i < 50; i++) send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.KV/Put"));
+            var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
+            sendRequest(socket, 101, "/etcdserverpb.KV/Range", get);
+            next(socket, DATA);
+            while (ByteBuffer.wrap(next(socket, PING)).getLong() != 0) {} // the ping after 100 ms of silence
+            for (int i = 0; i < 50; i++) send(socket, RST_STREAM, 0, 2 * i + 1, new byte[4]);
+            sendRequest(socket, 103, "/etcdserverpb.KV/Range", get);
+            next(socket, DATA);
+            assertEquals(Map.of(), exceeded);
+        }
+    }
+
+    @Test
+    void framesOfEndedCallsWithoutMemory_connectionStaysOpen() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
+            sendRequest(socket, 1, "/etcdserverpb.KV/Range", get);
+            next(socket, DATA);
+            for (var budget : List.of(MemoryBudgets.Budget.CONNECTIONS, MemoryBudgets.Budget.LONG_LIVED)) {
+                var memory = server.member().memory().of(budget);
+                memory.acquire(3 * memory.limitBytes());
+            }
+            var late = new ByteArrayOutputStream();
+            for (int i = 0; i < 10_000; i++) late.writeBytes(frame(RST_STREAM, 0, 1, new byte[4]));
+            late.writeBytes(frame(HEADERS, 4, 3, headers("/etcdserverpb.KV/Range")));
+            socket.getOutputStream().write(late.toByteArray());
+            assertEquals(REFUSED_STREAM, next(socket, RST_STREAM)[3]);
+        }
+    }
+
+    @Test
+    void shortResponseWaitsForItsWindowWithoutMemory_isNotLost() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            send(socket, SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0}); // INITIAL_WINDOW_SIZE
+            var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
+            send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
+            await("the request waits for its body", () -> memory.usedBytes() > 512);
+            memory.acquire(3 * memory.limitBytes());
+            var put = PutRequest.newBuilder().setKey(bytes("k")).build();
+            send(socket, DATA, 1, 1, TestServer.frame(put).toArray());
+            next(socket, HEADERS);
+            send(socket, WINDOW_UPDATE, 0, 1, new byte[] {0, 0, 1, 0});
+            assertTrue(next(socket, DATA).length > 0);
+        }
+    }
+
+    @Test
     void settingsFlood_closesTheConnection() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
@@ -268,6 +335,8 @@ class LimitsTest {
             var requests = server.member().memory().of(MemoryBudgets.Budget.REQUESTS);
             long taken = requests.limitBytes() - 400_000;
             requests.acquire(taken);
+            var longLived = server.member().memory().of(MemoryBudgets.Budget.LONG_LIVED);
+            longLived.acquire(longLived.limitBytes());
             var incomplete = Arrays.copyOf(new byte[] {0, 0, 1, 0, 0}, 10_000);
             for (int i = 0; i < 50; i++) {
                 send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Watch/Watch"));
@@ -341,7 +410,9 @@ class LimitsTest {
                 var socket = connect(server)) {
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             memory.acquire(memory.limitBytes() - 400_000);
-            for (int i = 0; i < 100; i++) {
+            var longLived = server.member().memory().of(MemoryBudgets.Budget.LONG_LIVED);
+            longLived.acquire(longLived.limitBytes());
+            for (int i = 0; i < 120; i++) {
                 send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Lease/LeaseKeepAlive"));
             }
             await("it is counted", () -> exceeded.getOrDefault(Limit.MEMORY, 0) >= 50);

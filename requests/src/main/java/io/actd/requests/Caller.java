@@ -148,6 +148,11 @@ public record Caller(
         return Objects.requireNonNullElse(origin.memory, member).of(budget);
     }
 
+    /** Returns the share for the incomplete messages of a stream; see {@link ClientMemory#forStream}. */
+    public MemoryBudgets.Share messageMemory(ClientMemory member) {
+        return Objects.requireNonNullElse(origin.memory, member).forStream(MemoryBudgets.Budget.REQUESTS);
+    }
+
     /**
      * Returns the reservation with which the transport has admitted the request. If there is none, or it is taken, this
      * returns an empty one in the given view. The caller must close it.

@@ -12,7 +12,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /** Writes messages as JSON: names as in the {@code .proto}, defaults left out (spec wire.md §8.2). */
-final class JsonWriter {
+public final class JsonWriter {
     private static final JsonFactory FACTORY =
             new JsonFactoryBuilder().rootValueSeparator((String) null).build();
 
@@ -35,7 +35,7 @@ final class JsonWriter {
     }
 
     /** Encodes a {@code google.rpc.Status}, which has a code and a message. */
-    static byte[] status(GrpcStatus status) {
+    public static byte[] status(GrpcStatus status) {
         return toBytes(status.message().length(), out -> write(status, false, out));
     }
 

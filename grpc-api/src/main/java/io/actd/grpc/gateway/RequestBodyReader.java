@@ -51,8 +51,8 @@ record RequestBodyReader(RequestProcessor processor) {
      * §8.3). The source fails if there is no memory for an incomplete value.
      */
     <Q extends Message> Source<Q, NotUsed> messages(Source<ByteString, ?> body, Parser<Q> parser, Caller caller) {
-        var buffered = new ScannerMemory(
-                caller.memory(MemoryBudgets.Budget.REQUESTS, processor.memory()).reserve());
+        var buffered =
+                new ScannerMemory(caller.messageMemory(processor.memory()).reserve());
         return body.map(buffered::add)
                 .via(JsonFraming.objectScanner(maxJsonBytes()))
                 .map(json -> message(buffered.remove(json), parser))
@@ -61,14 +61,14 @@ record RequestBodyReader(RequestProcessor processor) {
                     return NotUsed.getInstance();
                 })
                 .addAttributes(NO_LOG)
-                .onErrorComplete(failure -> !buffered.rejected);
+                .onErrorComplete(failure ->
+                        !(failure instanceof RpcException rejected && rejected.is(EtcdError.TOO_MANY_REQUESTS)));
     }
 
     /** Counts the bytes in the buffer of a JSON scanner. */
     private static final class ScannerMemory {
         private final MemoryBudgets.Reservation memory;
         private int lastChunkBytes;
-        private boolean rejected;
 
         private ScannerMemory(MemoryBudgets.Reservation memory) {
             this.memory = memory;
@@ -76,8 +76,7 @@ record RequestBodyReader(RequestProcessor processor) {
 
         private ByteString add(ByteString chunk) {
             lastChunkBytes = chunk.length();
-            rejected = !memory.tryResize(memory.bytes() + lastChunkBytes);
-            if (rejected) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+            if (!memory.tryAdd(lastChunkBytes)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
             return chunk;
         }
 

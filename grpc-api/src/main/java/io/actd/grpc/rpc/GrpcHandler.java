@@ -24,6 +24,7 @@ import io.actd.requests.RequestProcessor;
 import io.actd.requests.ResponseWriter;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
+import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.service.RpcMethods;
 import java.time.Duration;
 import java.util.List;
@@ -112,9 +113,8 @@ public final class GrpcHandler {
         }
     }
 
-    private MemoryBudgets.Share memory(HttpRequest request, MemoryBudgets.Budget budget) {
-        return Objects.requireNonNullElse(Exchanges.origin(request).memory(), processor.memory())
-                .of(budget);
+    private ClientMemory memory(HttpRequest request) {
+        return Objects.requireNonNullElse(Exchanges.origin(request).memory(), processor.memory());
     }
 
     /** Returns whether the path names a method, whatever the content type says. */
@@ -195,7 +195,7 @@ public final class GrpcHandler {
 
     private CompletionStage<HttpResponse> reflect(HttpRequest request) {
         if (Exchanges.origin(request).lifetime() != null) {
-            var held = memory(request, MemoryBudgets.Budget.REPLIES).reserve();
+            var held = memory(request).of(MemoryBudgets.Budget.REPLIES).reserve();
             if (!held.tryResize(REFLECTION_STREAM_BYTES)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
             Exchanges.onClose(request, held::close);
         }
@@ -241,6 +241,7 @@ public final class GrpcHandler {
 
     /** Returns the messages of a body as uncompressed frames. */
     private Source<ByteString, NotUsed> frames(HttpRequest request, String encoding, int maxBytes, long maxMessages) {
+        var budget = MemoryBudgets.Budget.REQUESTS;
         return request.entity()
                 .getDataBytes()
                 .mapMaterializedValue(ignored -> NotUsed.getInstance())
@@ -253,7 +254,9 @@ public final class GrpcHandler {
                         encoding,
                         maxBytes,
                         maxMessages,
-                        memory(request, MemoryBudgets.Budget.REQUESTS),
+                        maxMessages == 1
+                                ? memory(request).of(budget)
+                                : memory(request).forStream(budget),
                         requestTimeout))
                 .mapError(TimeoutException.class, e -> {
                     Object client =

@@ -87,15 +87,6 @@ final class ClientConnection extends ChannelDuplexHandler {
 
     final EventLoop eventLoop;
 
-    /** The bytes that Netty's decoders buffer for an incomplete header block or frame. */
-    private final MemoryBudgets.Reservation undecoded;
-
-    /**
-     * A decoder may buffer this much without being counted, so that an ordinary HTTP/2 frame never closes the
-     * connection.
-     */
-    int uncountedBytes = 32 << 10;
-
     /** The memory of the admitted requests whose bodies are still arriving. */
     long uploadBytes;
 
@@ -112,8 +103,6 @@ final class ClientConnection extends ChannelDuplexHandler {
     private boolean stallCheckScheduled;
 
     private HttpRequest template;
-    private long undecodedBytes;
-    private boolean decoded;
     private long overloadedUntilNanos = System.nanoTime();
     private long rejectedTimeoutNanos;
     private int framesInTurn;
@@ -134,8 +123,12 @@ final class ClientConnection extends ChannelDuplexHandler {
         var all = port.memory.forConnection().forClient(host, false);
         this.addressMemory = all;
         this.memory = all.of(MemoryBudgets.Budget.CONNECTIONS);
-        this.undecoded = memory.reserve();
         this.template = HttpRequest.create().addAttribute(Exchanges.ORIGIN, new Caller.Origin(address, all, null));
+    }
+
+    /** Like {@link #memory}, for a buffer whose loss would end an open stream. */
+    MemoryBudgets.Share streamMemory() {
+        return addressMemory.forStream(MemoryBudgets.Budget.CONNECTIONS);
     }
 
     /** Returns the origin of one request. */
@@ -206,7 +199,6 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     void onHandshake(SSLSession session) {
-        onDecoded();
         template = template.addAttribute(AttributeKeys.sslSession, SslSessionInfo.create(session));
     }
 
@@ -218,29 +210,15 @@ final class ClientConnection extends ChannelDuplexHandler {
                 .log("rejected connection on client endpoint");
     }
 
-    /** Records that a decoder has produced a message, and so no longer buffers the bytes of earlier reads. */
+    /** Counts a frame or a message towards the connection's turn on the event loop. */
     void onDecoded() {
-        if (undecodedBytes > uncountedBytes) undecoded.tryResize(0);
-        undecodedBytes = 0;
-        decoded = true;
         framesInTurn++;
-    }
-
-    /** Records that a decoder holds this much more than the bytes that it has read. */
-    void addUndecoded(long bytes) {
-        undecodedBytes += bytes;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        int bytes = ((ByteBuf) message).readableBytes();
         lastReadWasFull = !((ByteBuf) message).isWritable();
-        decoded = false;
         context.fireChannelRead(message);
-        if (!decoded) undecodedBytes += bytes;
-        if (undecodedBytes > uncountedBytes && channel.isOpen() && !undecoded.tryResize(undecodedBytes)) {
-            abort(Limit.MEMORY);
-        }
         if (framesInTurn < FRAMES_PER_TURN) updateReading();
         else channel.config().setAutoRead(false); // until the turn is complete
     }
@@ -262,12 +240,6 @@ final class ClientConnection extends ChannelDuplexHandler {
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         updateReading();
         context.fireChannelWritabilityChanged();
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext context) {
-        undecoded.close();
-        context.fireChannelInactive();
     }
 
     @Override
@@ -307,17 +279,18 @@ final class ClientConnection extends ChannelDuplexHandler {
         return !channel.config().isAutoRead();
     }
 
+    /** Returns whether reading is paused because the member is busy with the client's earlier requests. */
+    boolean isThrottled() {
+        return pausedForMemory || awaitingTurn >= MAX_AWAITING_TURN;
+    }
+
     /** Returns whether bytes may be waiting in the socket, because the last read was full or reading is paused. */
     boolean mayHaveUnreadBytes() {
         return lastReadWasFull || isPaused();
     }
 
     private void updateReading() {
-        channel.config()
-                .setAutoRead(!paused
-                        && !pausedForMemory
-                        && awaitingTurn < MAX_AWAITING_TURN
-                        && channel.bytesBeforeWritable() < MAX_UNSENT_BYTES);
+        channel.config().setAutoRead(!paused && !isThrottled() && channel.bytesBeforeWritable() < MAX_UNSENT_BYTES);
     }
 
     /** Flushes after the tasks that are already queued, so a batch of responses needs one system call. */

@@ -1,6 +1,7 @@
 package io.actd.grpc.transport;
 
 import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.gateway.JsonWriter;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Caller;
@@ -60,6 +61,9 @@ abstract class Exchange {
     private int headBytes;
 
     private boolean streaming;
+
+    /** Whether the handler has a request that is known to change nothing. */
+    private boolean readOnly;
 
     Exchange(ClientConnection connection) {
         this.connection = connection;
@@ -146,22 +150,44 @@ abstract class Exchange {
     }
 
     /**
-     * Begins the admission of a request. Returns false if the port does not serve it yet, or if there is no memory for
-     * the metadata.
+     * Begins the admission of a request. Refuses it if the port does not serve it yet, and rejects it if there is no
+     * memory for the metadata. Returns false in both cases.
      */
     final boolean open(RequestHead request) {
-        if (!connection.port.endpoint.gate().admits(request)) return false;
+        if (!connection.port.endpoint.gate().admits(request)) {
+            refuse();
+            return false;
+        }
         var opened = new Admission(this, request);
-        memory = opened.sender.memory().of(MemoryBudgets.Budget.CONNECTIONS);
+        var client = opened.sender.memory();
+        var budget = MemoryBudgets.Budget.CONNECTIONS;
+        chargeTo(opened.route.isClientStreaming() ? client.forStream(budget) : client.of(budget));
+        headersOnly = request.isHead();
         if (!tryHold(request.sizeBytes())) {
             opened.recordUnserved(true);
+            rejectUnopened(request.isGrpc());
             return false;
         }
         admission = opened;
         privileged = opened.sender.privileged();
-        body.chargeTo(memory);
-        headersOnly = request.isHead();
         return true;
+    }
+
+    /** Chooses the memory of an exchange that holds none yet. */
+    final void chargeTo(MemoryBudgets.Share share) {
+        memory = share;
+        body.chargeTo(share);
+    }
+
+    /** Rejects a request for which there is no memory, and which has no {@link Admission}. */
+    void rejectUnopened(boolean grpc) {
+        respondOverloaded(grpc, RpcException.noMemory());
+    }
+
+    /** Ends the call with an error because there is no memory for its body. The connection stays usable. */
+    final void failForMemory() {
+        connection.reportExceeded(Limit.MEMORY);
+        fail(RpcException.noMemory());
     }
 
     /** Passes the request to the handler as soon as it is admitted. May be repeated. */
@@ -190,17 +216,29 @@ abstract class Exchange {
         }
         // The call of a stream starts without its body, and records the failure itself.
         if (body.rejection() != null && admitted.isUnary()) admitted.recordUnserved(true);
+        readOnly = admitted.route.method() != null ? !admitted.route.mayWrite() : admitted.head.isGet();
         callHandler(admitted, hasMemory && body.receivedBytes() > MAX_DECODED_ON_LOOP_BYTES);
     }
 
     /** Responds with an error, without calling the handler. */
     private void respondUnserved(Admission admitted, RpcException reason) {
-        body.discard();
         lifetime.releaseAdmitted();
         admitted.recordUnserved(true);
+        respondOverloaded(admitted.head.isGrpc(), reason);
+    }
+
+    /** Discards the request, and responds with a gRPC status, or else with 429 and the error in JSON. */
+    final void respondOverloaded(boolean grpc, RpcException reason) {
+        body.discard();
         var status = reason.status();
-        if (admitted.head.isGrpc()) respondWithStatus(status);
-        else respond(Exchanges.withRetryHint(GrpcResponses.failed(status).withStatus(429), status));
+        if (grpc) {
+            respondWithStatus(status);
+            return;
+        }
+        var response = GrpcResponses.failed(status)
+                .withStatus(429)
+                .withEntity(ContentTypes.APPLICATION_JSON, JsonWriter.status(status));
+        respond(Exchanges.withRetryHint(response, status));
     }
 
     /** Sends a gRPC response that has only trailers. */
@@ -254,6 +292,22 @@ abstract class Exchange {
     final boolean tryReserveStreamMemory() {
         streaming = streaming || tryHold(STREAM_BYTES);
         return streaming;
+    }
+
+    /** Reserves the memory to stream the response. False if there is none. */
+    boolean tryReserveResponseStream() {
+        return tryReserveStreamMemory();
+    }
+
+    /** Ends a call whose response has no memory. A write gets no rejection, which would say that it had no effect. */
+    final void dropResponse(boolean grpc) {
+        if (readOnly) respondOverloaded(grpc, RpcException.noMemory());
+        else reset();
+    }
+
+    /** Returns the memory that is held until the exchange closes. */
+    final int heldBytes() {
+        return headBytes;
     }
 
     final void reject(RequestHead.RejectedException reason) {

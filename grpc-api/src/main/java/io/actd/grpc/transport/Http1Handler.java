@@ -4,6 +4,7 @@ import io.actd.grpc.call.Exchanges;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.Limit;
+import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,12 +15,14 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -49,6 +52,12 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     private static final int MAX_LINE_BYTES = 8 << 10;
     private static final int MAX_HEADER_BYTES = 64 << 10;
 
+    /** An ordinary head that arrives in parts needs no memory before it is complete. */
+    private static final int UNCOUNTED_BYTES = 4 << 10;
+
+    /** How long the input of a rejected client is discarded, so that it can read its response. */
+    private static final Duration DISCARD_TIMEOUT = Duration.ofSeconds(5);
+
     /** The heap that a decoded message takes, roughly. */
     private static final int MESSAGE_BYTES = 512;
 
@@ -66,6 +75,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     private final Queue<HttpObject> queued = new ArrayDeque<>();
 
     private final MemoryBudgets.Reservation queuedMemory;
+    private final DecoderMemory undecoded;
 
     private @Nullable RequestExchange current;
 
@@ -75,9 +85,13 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     /** The port is shutting down, but a request that is already on its way is still served. */
     private boolean lingering;
 
+    /** The decoder is gone, and all further input is dropped. */
+    private boolean discardingInput;
+
     private Http1Handler(ClientConnection connection) {
         this.connection = connection;
         this.queuedMemory = connection.memory.reserve();
+        this.undecoded = new DecoderMemory(connection.memory, UNCOUNTED_BYTES, this::discardInput);
     }
 
     static void addTo(ChannelPipeline pipeline, ClientConnection connection) {
@@ -88,9 +102,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
                 .setMaxChunkSize(MAX_UNREAD_BYTES)
                 .setHeadersFactory(handler.counting(DefaultHttpHeadersFactory.headersFactory()))
                 .setTrailersFactory(handler.counting(DefaultHttpHeadersFactory.trailersFactory()));
-        connection.uncountedBytes = 0;
         connection.channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        pipeline.addLast(new HttpRequestDecoder(config), new HttpResponseEncoder(), handler);
+        pipeline.addLast(handler.undecoded, new HttpRequestDecoder(config), new HttpResponseEncoder(), handler);
     }
 
     /**
@@ -99,7 +112,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
      */
     private HttpHeadersFactory counting(DefaultHttpHeadersFactory factory) {
         return factory.withNameValidator(name -> {
-            connection.addUndecoded(FIELD_BYTES);
+            undecoded.add(FIELD_BYTES);
             factory.getNameValidator().validateName(name);
         });
     }
@@ -107,8 +120,12 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         connection.onDecoded();
-        if (message instanceof HttpObject decoded && context.channel().isOpen()) queued.add(decoded);
-        else ReferenceCountUtil.release(message);
+        undecoded.onDecoded();
+        if (message instanceof HttpObject decoded && context.channel().isOpen() && !discardingInput) {
+            queued.add(decoded);
+        } else {
+            ReferenceCountUtil.release(message);
+        }
         drain(context);
     }
 
@@ -128,8 +145,36 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
             }
         }
         if (context.isRemoved() || !context.channel().isOpen()) return;
-        if (!queuedMemory.tryResize((long) queued.size() * MESSAGE_BYTES)) connection.abort(Limit.MEMORY);
+        if (!queuedMemory.tryResize((long) queued.size() * MESSAGE_BYTES)) discardInput();
         updateReading();
+    }
+
+    /**
+     * Frees the requests that have not begun, because there is no memory for them. The current request still gets its
+     * response, or else the next one gets an error. That response announces the end of the connection.
+     */
+    private void discardInput() {
+        connection.reportExceeded(Limit.MEMORY);
+        boolean awaitsResponse = current == null && !closing;
+        closing = true;
+        discardingInput = true;
+        releaseQueued();
+        var pipeline = connection.channel.pipeline();
+        pipeline.remove(undecoded).remove(HttpRequestDecoder.class);
+        if (awaitsResponse) {
+            var unknown = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
+            current = new RequestExchange(pipeline.context(this), unknown);
+            current.malformed = true;
+            current.rejectUnopened(false);
+        } else if (current != null && !current.body.isComplete()) {
+            current.malformed = true;
+            current.fail(RpcException.noMemory());
+        }
+    }
+
+    private void releaseQueued() {
+        while (!queued.isEmpty()) ReferenceCountUtil.release(queued.remove());
+        queuedMemory.tryResize(0);
     }
 
     private void updateReading() {
@@ -148,15 +193,14 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
             exchange.rejectMalformed(request.decoderResult().cause().getMessage());
         } else if (hosts.size() > 1 || (hosts.isEmpty() && !exchange.isHttp10())) { // RFC 9112 §3.2
             exchange.rejectMalformed("a request needs one Host header");
-        } else if (!exchange.open(new RequestHead(
-                request.method().name(),
-                request.uri(),
-                hosts.isEmpty() ? null : hosts.getFirst(),
-                request.headers()))) {
-            exchange.reset();
-        } else if (HttpUtil.is100ContinueExpected(request)) {
+        } else if (exchange.open(head(request, hosts)) && HttpUtil.is100ContinueExpected(request)) {
             context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
+    }
+
+    private static RequestHead head(HttpRequest request, List<String> hosts) {
+        var host = hosts.isEmpty() ? null : hosts.getFirst();
+        return new RequestHead(request.method().name(), request.uri(), host, request.headers());
     }
 
     @Override
@@ -167,8 +211,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        while (!queued.isEmpty()) ReferenceCountUtil.release(queued.remove());
-        queuedMemory.close();
+        releaseQueued();
     }
 
     @Override
@@ -226,13 +269,29 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
             reject(new RequestHead.RejectedException(400, GrpcStatus.internal("malformed request: " + reason)));
         }
 
+        @Override
+        void rejectUnopened(boolean grpc) {
+            // A client that waits for "100 Continue" may never send its body, so the next request cannot be found.
+            malformed |= HttpUtil.is100ContinueExpected(request);
+            closing |= malformed || !HttpUtil.isKeepAlive(request);
+            request.headers().clear(); // no memory is reserved for them while the body is discarded
+            super.rejectUnopened(grpc);
+        }
+
+        /** Needs no memory, because a connection has one response at a time, and connections are limited. */
+        @Override
+        boolean tryReserveResponseStream() {
+            return true;
+        }
+
         void receive(HttpContent content) {
             if (malformed || isClosed()) return;
             if (content.decoderResult().isFailure()) {
                 if (isNew()) rejectMalformed(content.decoderResult().cause().getMessage());
                 else reset();
             } else if (!body.add(content.content(), content instanceof LastHttpContent)) {
-                connection.abort(Limit.MEMORY);
+                failForMemory();
+                closeIfDone();
             } else if (body.isComplete()) {
                 dispatch();
                 closeIfDone();
@@ -270,11 +329,16 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
                 super.respond(response);
                 return;
             }
+            var webSocket = new WebSocketHandler(connection);
+            if (!webSocket.tryReserveMemory()) {
+                respondOverloaded(false, RpcException.noMemory());
+                return;
+            }
             close();
             current = null;
             context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
-            context.pipeline().remove(Http1Handler.this);
-            WebSocketHandler.start(connection, request, response, accepted.get());
+            context.pipeline().remove(undecoded).remove(Http1Handler.this);
+            webSocket.start(request, response, accepted.get());
         }
 
         @Override
@@ -334,7 +398,9 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
             }
             close();
             current = null;
-            if (closing) {
+            if (discardingInput) {
+                connection.schedule(context::close, DISCARD_TIMEOUT);
+            } else if (closing) {
                 context.close();
             } else if (!queued.isEmpty()) {
                 connection.execute(() -> {

@@ -1,6 +1,5 @@
 package io.actd.grpc.transport;
 
-import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
 import static io.netty.handler.codec.http2.Http2Error.INTERNAL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
@@ -11,7 +10,6 @@ import io.actd.grpc.rpc.FrameValidator;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.Limit;
-import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -25,6 +23,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -54,6 +53,9 @@ final class Http2Exchange extends Exchange {
     /** How far a client may send ahead of the handler's reading, beyond the initial window. */
     private static final int STREAM_WINDOW_BYTES = 192 << 10;
 
+    private static final long MIN_WAIT_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final long openedNanos = System.nanoTime();
     private final Http2Handler handler;
     private final ChannelHandlerContext context;
     private final Http2Stream stream;
@@ -79,20 +81,31 @@ final class Http2Exchange extends Exchange {
                 || headers.status() != null) {
             connection.reportExceeded(Limit.METADATA);
             reset(PROTOCOL_ERROR);
-        } else if (!open(new RequestHead(
-                headers.method().toString(), headers.path().toString(), headers.authority(), headers))) {
-            reset(REFUSED_STREAM);
+        } else {
+            open(new RequestHead(headers.method().toString(), headers.path().toString(), headers.authority(), headers));
         }
         return !isClosed();
+    }
+
+    /**
+     * Returns whether the stream is old enough that its client may have given up on it. Thousands of calls can reach
+     * their deadline at once, and their resets are no attack.
+     */
+    boolean hasWaited() {
+        return System.nanoTime() - openedNanos >= MIN_WAIT_NANOS;
+    }
+
+    /** Refuses the stream, which a gRPC client then repeats by itself. */
+    @Override
+    void rejectUnopened(boolean grpc) {
+        refuse();
     }
 
     void receive(ByteBuf data, boolean last) {
         boolean first = isNew() && body.receivedBytes() < FrameValidator.PREFIX_BYTES;
         if (first && isUnaryGrpc()) body.expectMessage(data);
         if (!body.add(data, last)) {
-            connection.reportExceeded(Limit.MEMORY);
-            if (isNew()) fail(RpcException.noMemory());
-            else reset(ENHANCE_YOUR_CALM);
+            failForMemory();
         } else if (last || body.isTooLong()) {
             dispatch();
         } else if (first) {

@@ -7,10 +7,10 @@ import io.actd.requests.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
-import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
 import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -81,6 +81,9 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     private final ClientConnection client;
     private final PortSettings settings;
+    /** Runs at least once for each frame that has been read. */
+    private final Runnable onFrame;
+
     private final Http2Connection.PropertyKey key = connection().newKey();
 
     /**
@@ -108,14 +111,21 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     private @Nullable Http2Shutdown shutdown;
 
-    static Http2Handler create(ClientConnection client) {
+    static void addTo(ChannelPipeline pipeline, ClientConnection client) {
+        // Only a large header block is counted. It cannot be skipped, because it changes the state of HPACK.
+        var undecoded =
+                new DecoderMemory(client.streamMemory(), DecoderMemory.FRAME_BYTES, () -> client.abort(Limit.MEMORY));
+        Runnable onFrame = () -> {
+            undecoded.onDecoded();
+            client.onDecoded();
+        };
         var connection = new DefaultHttp2Connection(true);
         var distributor = new UniformStreamByteDistributor(connection);
         distributor.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
         connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, distributor));
         connection.local().flowController(new DefaultHttp2LocalFlowController(connection, 0.5f, true));
         var encoder = new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter());
-        var reader = new DefaultHttp2FrameReader(new HeadersDecoder());
+        var reader = new Http2FrameObserver(new HeadersDecoder(), onFrame);
         var decoder = new DefaultHttp2ConnectionDecoder(
                 connection,
                 encoder,
@@ -124,10 +134,11 @@ final class Http2Handler extends Http2ConnectionHandler {
                 true,
                 /* autoAckPing= */ false,
                 true);
-        return new Http2Handler(client, decoder, encoder);
+        pipeline.addLast(undecoded, new Http2Handler(client, decoder, encoder, onFrame));
     }
 
-    private Http2Handler(ClientConnection client, Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder) {
+    private Http2Handler(
+            ClientConnection client, Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Runnable onFrame) {
         super(
                 decoder,
                 encoder,
@@ -135,6 +146,7 @@ final class Http2Handler extends Http2ConnectionHandler {
                         .maxConcurrentStreams(client.port.settings.maxStreams)
                         .initialWindowSize(client.port.settings.initialWindowBytes));
         this.client = client;
+        this.onFrame = onFrame;
         this.pings = new Http2Pings(this, client);
         this.backlog = new Http2Backlog(this, client);
         this.settings = client.port.settings;
@@ -237,7 +249,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         // A write fails like this when its stream was reset, which needs no further reset.
         if (outbound && error.error() == Http2Error.STREAM_CLOSED) return;
         super.onStreamError(context, outbound, cause, error);
-        if (!outbound) client.onDecoded();
+        if (!outbound) onFrame.run();
         // A reset that the client provokes counts like one that it sends (CVE-2025-8671).
         // DATA that was on its way to a closed stream does not count.
         if (!outbound && error.error() != Http2Error.STREAM_CLOSED && isFlood()) onError(context, false, flood());
@@ -277,7 +289,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
     /** Counts a frame that carries no request. */
     private boolean isFlood() {
-        client.onDecoded();
+        onFrame.run();
         long now = System.nanoTime();
         if (now - idleFramesSinceNanos > TimeUnit.SECONDS.toNanos(1)) {
             idleFramesSinceNanos = now;
@@ -302,7 +314,6 @@ final class Http2Handler extends Http2ConnectionHandler {
                 boolean exclusive,
                 int padding,
                 boolean last) {
-            client.onDecoded();
             var stream = connection().stream(id);
             if (stream.getProperty(key) instanceof Http2Exchange open) {
                 // Trailers, which no handler reads.
@@ -320,7 +331,6 @@ final class Http2Handler extends Http2ConnectionHandler {
         @Override
         public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean last)
                 throws Http2Exception {
-            client.onDecoded();
             if (!data.isReadable() && !last) {
                 onIdleFrame();
             } else if (connection().stream(id).getProperty(key) instanceof Http2Exchange exchange) {
@@ -331,7 +341,7 @@ final class Http2Handler extends Http2ConnectionHandler {
 
         @Override
         public void onSettingsRead(ChannelHandlerContext context, Http2Settings received) throws Http2Exception {
-            client.onDecoded();
+            onFrame.run();
             if (++settingsFrames > MAX_SETTINGS_FRAMES) throw flood();
         }
 
@@ -348,12 +358,8 @@ final class Http2Handler extends Http2ConnectionHandler {
         }
 
         @Override
-        public void onWindowUpdateRead(ChannelHandlerContext context, int id, int increment) {
-            client.onDecoded();
-        }
-
-        @Override
         public void onRstStreamRead(ChannelHandlerContext context, int id, long code) throws Http2Exception {
+            if (connection().stream(id).getProperty(key) instanceof Http2Exchange open && open.hasWaited()) return;
             onIdleFrame();
         }
 

@@ -46,7 +46,8 @@ final class Http2Pings {
     }
 
     private void checkAlive(ChannelHandlerContext context, boolean pinged) {
-        if (receivedSinceCheck || handler.connection().numActiveStreams() == 0) {
+        // The answer of a throttled client may be among the bytes that the member has not read.
+        if (receivedSinceCheck || client.isThrottled() || handler.connection().numActiveStreams() == 0) {
             checkAliveAfter(context, client.port.settings.pingInterval, false);
         } else if (pinged) {
             client.abort(Limit.IDLE);

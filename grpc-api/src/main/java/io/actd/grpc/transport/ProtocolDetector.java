@@ -1,5 +1,6 @@
 package io.actd.grpc.transport;
 
+import io.actd.requests.Limit;
 import io.actd.requests.scheduler.Flow;
 import io.actd.requests.scheduler.Requester;
 import io.actd.statemachine.operation.Operation;
@@ -72,8 +73,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private void startTls(ChannelHandlerContext context, SslContext server) {
         var handler = server.newHandler(context.alloc(), this::runHandshakeTask);
         handler.setHandshakeTimeoutMillis(connection.port.settings.requestTimeout.toMillis());
+        var records =
+                new DecoderMemory(connection.memory, DecoderMemory.FRAME_BYTES, () -> connection.abort(Limit.MEMORY));
         context.pipeline()
-                .addLast(handler, new ProtocolDetector(connection, handler))
+                .addLast(records, handler, records.outputObserver(), new ProtocolDetector(connection, handler))
                 .remove(this);
     }
 
@@ -97,7 +100,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             connection.abort();
             return false;
         }
-        if (http2) context.pipeline().addLast(Http2Handler.create(connection));
+        if (http2) Http2Handler.addTo(context.pipeline(), connection);
         else Http1Handler.addTo(context.pipeline(), connection);
         context.pipeline().remove(this);
         return true;

@@ -149,20 +149,21 @@ final class RequestBody {
         return unread.bytes().length();
     }
 
-    /** Copies the bytes. False if there is no memory for them. */
+    /** Copies the bytes. False if there is no memory for them, and the caller must then {@link #fail} the body. */
     boolean add(ByteBuf bytes, boolean last) {
         if (wholeBytes >= 0) collect(bytes);
         int length = bytes.readableBytes();
+        boolean fits = true;
         if (discarding) {
             exchange.onConsumed(length);
         } else if (length > 0 || (wholeBytes >= 0 && !admitted)) {
             if (length > 0) unread.add(ByteString.fromArrayUnsafe(ByteBufUtil.getBytes(bytes)));
-            // The handler takes a complete body at once, unless it reads it as a stream.
-            if (!(last && exchange.isNew()) && !tryReserve()) return false;
+            // A waiting handler takes the bytes at once. So does a new one, unless it reads the body as a stream.
+            fits = demand != null || (last && exchange.isNew()) || tryReserve();
         }
         complete = last;
-        deliver();
-        return true;
+        if (fits) deliver();
+        return fits;
     }
 
     /** Returns the body as a strict entity if it is complete, and otherwise as a stream. */
@@ -200,7 +201,8 @@ final class RequestBody {
         var next = demand;
         if (next == null || (unread.bytes().isEmpty() && !complete && !discarding)) return;
         demand = null;
-        if (discarding) next.completeExceptionally(new RpcException(GrpcStatus.CONTEXT_CANCELED));
+        if (failure != null) next.completeExceptionally(failure);
+        else if (discarding) next.completeExceptionally(new RpcException(GrpcStatus.CONTEXT_CANCELED));
         else next.complete(unread.bytes().isEmpty() ? Optional.empty() : Optional.of(take()));
     }
 

@@ -42,6 +42,11 @@ public final class RequestClassifier {
             this(priority, maxBodyBytes, false, null, null);
         }
 
+        /** Returns whether the client sends messages for as long as the call is open, as for a watch. */
+        boolean isClientStreaming() {
+            return method != null && method.descriptor().isClientStreaming();
+        }
+
         /** Estimates the memory for the operations of a txn, of which the default limits allow 384 on one level. */
         long operationBytes(long bodyBytes) {
             boolean isTxn = method != null && method.prototype() instanceof TxnRequest;

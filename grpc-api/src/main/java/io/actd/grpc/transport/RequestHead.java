@@ -112,6 +112,10 @@ final class RequestHead {
         return token != null ? token : field("authorization");
     }
 
+    boolean isGet() {
+        return method.equals("GET");
+    }
+
     boolean isPut() {
         return method.equals("PUT");
     }

@@ -3,6 +3,7 @@ package io.actd.grpc.transport;
 import com.google.common.collect.Iterables;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.StreamedBody;
+import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.Limit;
@@ -103,13 +104,13 @@ final class ResponseSender implements ResponseSink {
             finish(exchange.writeHeaders(response, true));
         } else if (response.entity() instanceof HttpEntity.Strict strict) {
             sendStrict(response, strict.data());
-        } else if (exchange.tryReserveStreamMemory()) {
+        } else if (exchange.tryReserveResponseStream()) {
             exchange.writeHeaders(response, false);
             connection.flushSoon();
             stream(StreamedBody.of(response));
         } else {
             discard(response);
-            exchange.reset();
+            exchange.dropResponse(GrpcResponses.isGrpc(response));
         }
     }
 
@@ -257,10 +258,10 @@ final class ResponseSender implements ResponseSink {
 
     /**
      * Counts the bytes until they are written. Without memory for them, the exchange fails unless the socket takes them
-     * now.
+     * now. A short response takes the place of the request's metadata, so that no write loses its outcome.
      */
     private void count(ChannelFuture written, int bytes) {
-        if (exchange.isClosed() || written.isDone()) return;
+        if (exchange.isClosed() || written.isDone() || bytes <= exchange.heldBytes()) return;
         if (!exchange.memory().tryAcquire(bytes)) {
             connection.channel.flush();
             if (exchange.isClosed() || written.isDone()) return;

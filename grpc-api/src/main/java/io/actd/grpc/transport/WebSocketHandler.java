@@ -3,7 +3,6 @@ package io.actd.grpc.transport;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Exchanges.WebSocketSession;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.requests.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -42,7 +41,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
     private final ClientConnection connection;
     private final FrameExchange exchange;
 
-    private WebSocketHandler(ClientConnection connection) {
+    WebSocketHandler(ClientConnection connection) {
         this.connection = connection;
         this.exchange = new FrameExchange(connection);
     }
@@ -63,10 +62,14 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                 .toList());
     }
 
-    static void start(
-            ClientConnection connection, HttpRequest request, HttpResponse response, WebSocketSession accepted) {
-        var handler = new WebSocketHandler(connection);
-        connection.channel.pipeline().addLast(handler);
+    /** Reserves the memory of the stream, after which {@link #start} must follow. False if there is none. */
+    boolean tryReserveMemory() {
+        return exchange.tryReserveStreamMemory();
+    }
+
+    /** Sends the handshake, and then runs the session. */
+    void start(HttpRequest request, HttpResponse response, WebSocketSession accepted) {
+        connection.channel.pipeline().addLast(this);
         var headers = new DefaultHttpHeaders();
         response.getHeaders().forEach(header -> headers.add(header.name(), header.value()));
         var full = new DefaultFullHttpRequest(
@@ -80,22 +83,18 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                 new WebSocketServerHandshaker13(request.uri(), accepted.subprotocol(), false, MAX_FRAME_BYTES) {
                     @Override
                     protected WebSocketFrameDecoder newWebsocketDecoder() {
-                        return new FrameDecoder(connection, decoderConfig());
+                        return new FrameDecoder(decoderConfig());
                     }
                 };
         handshaker
                 .handshake(connection.channel, full, headers, connection.channel.newPromise())
                 .addListener(done -> {
-                    if (done.isSuccess()) handler.run(accepted);
+                    if (done.isSuccess()) run(accepted);
                     else connection.fail(done.cause());
                 });
     }
 
     private void run(WebSocketSession session) {
-        if (!exchange.tryReserveStreamMemory()) {
-            connection.abort();
-            return;
-        }
         connection.pauseReading(false);
         exchange.sender.stream(session.serve().apply(exchange.body.source()));
     }
@@ -112,7 +111,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
         } else if (exchange.body.add(frame.content(), false)) {
             connection.pauseReading(exchange.body.unreadBytes() >= Http1Handler.MAX_UNREAD_BYTES);
         } else {
-            connection.abort(Limit.MEMORY);
+            exchange.failForMemory();
         }
     }
 
@@ -135,26 +134,30 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
         connection.fail(cause);
     }
 
-    /** Counts the decoder's buffer, which keeps its size for as long as a byte in it is unread. */
-    private static final class FrameDecoder extends WebSocket13FrameDecoder {
-        private final ClientConnection connection;
-        private final MemoryBudgets.Reservation buffered;
+    /**
+     * Counts the decoder's buffer, which keeps its size for as long as a byte in it is unread. Without memory, it drops
+     * all further input, and the session ends with an error.
+     */
+    private final class FrameDecoder extends WebSocket13FrameDecoder {
+        private final MemoryBudgets.Reservation buffered = exchange.memory().reserve();
 
-        FrameDecoder(ClientConnection connection, WebSocketDecoderConfig config) {
+        FrameDecoder(WebSocketDecoderConfig config) {
             super(config);
-            this.connection = connection;
-            this.buffered = connection.memory.reserve();
-            connection.channel.closeFuture().addListener(closed -> buffered.close());
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
             connection.onDecoded();
             super.channelRead(context, message);
-            if (context.channel().isOpen()
-                    && !buffered.tryResize(internalBuffer().capacity())) {
-                connection.abort(Limit.MEMORY);
-            }
+            if (!context.channel().isOpen()
+                    || buffered.tryResize(internalBuffer().capacity())) return;
+            context.pipeline().remove(this);
+            exchange.failForMemory();
+        }
+
+        @Override
+        protected void handlerRemoved0(ChannelHandlerContext context) {
+            buffered.close();
         }
     }
 
@@ -167,6 +170,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
 
         FrameExchange(ClientConnection connection) {
             super(connection);
+            chargeTo(connection.streamMemory());
             // Netty's frame encoder passes buffers on unchanged.
             this.frames = MessageFramer.webSocketFrames(connection.channel);
         }

@@ -74,6 +74,14 @@ public final class ClientMemory {
         return share != null ? share : shares.computeIfAbsent(budget, this::newShare);
     }
 
+    /**
+     * Returns a share for the buffers of one stream that stays open, such as a watch. While this view has no room in
+     * the budget, it uses {@link Budget#LONG_LIVED}, so that a flood of requests does not end the stream.
+     */
+    public MemoryBudgets.Share forStream(Budget budget) {
+        return new OverflowShare(of(budget), of(Budget.LONG_LIVED));
+    }
+
     /** Returns the limit and the usage of all clients together. */
     public MemoryBudgets.Pool total(Budget budget) {
         return member.budgets.of(budget);
