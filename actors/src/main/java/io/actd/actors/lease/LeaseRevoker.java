@@ -19,6 +19,10 @@ final class LeaseRevoker {
     private static final int MAX_IN_FLIGHT = 500;
     private static final int BACKLOG_PER_REVOCATION = 20;
 
+    // A slow log raises their number too, or else many leases would need many of its long round trips.
+    private static final int MIN_REVOCATIONS_PER_SECOND = 2000;
+    private static final int MAX_IN_FLIGHT_IN_SLOW_LOG = 2000;
+
     private final ReadApi member;
     private final LessorLeadership leadership;
     private final LeaseProposer proposer;
@@ -34,6 +38,14 @@ final class LeaseRevoker {
      */
     private @Nullable TrackedLease large;
 
+    /** The last lease whose revocation had no other in front of it, until that completes. It measures the log. */
+    private @Nullable TrackedLease first;
+
+    private long firstProposedMillis;
+
+    /** How long the revocation of {@link #first} took; 0 while that is unknown. */
+    private long logLatencyMillis;
+
     /** Keep-alives in the {@link TrackedLease#waiters} of all leases. */
     private int waiting;
 
@@ -47,7 +59,7 @@ final class LeaseRevoker {
 
     /** Proposes revocations up to the limit; each one that completes frees a slot for the next. */
     void revokeExpired(LeaseExpiryQueue leases) {
-        int limit = Math.clamp(leases.backlog() / BACKLOG_PER_REVOCATION, USUAL_IN_FLIGHT, MAX_IN_FLIGHT);
+        int limit = maxInFlight(leases.backlog());
         // After a new promotion, the ID belongs to another object.
         while (inFlight < limit && (large == null || leases.find(large.id) != large)) {
             var lease = leases.pollExpired(leadership.nowMillis());
@@ -57,14 +69,32 @@ final class LeaseRevoker {
                 leases.retry(lease, lease.expiresAt);
                 continue;
             }
+            if (inFlight == 0) measureLog(lease);
             inFlight++;
             large = member.state().leases().hasManyKeys(lease.id) ? lease : null;
             proposer.revoke(leadership.term(), lease, outcome -> new Lessor.RevokeCompleted(lease, outcome));
         }
     }
 
+    private int maxInFlight(int backlog) {
+        return Math.max(
+                Math.clamp(backlog / BACKLOG_PER_REVOCATION, USUAL_IN_FLIGHT, MAX_IN_FLIGHT),
+                Math.clamp(logLatencyMillis * MIN_REVOCATIONS_PER_SECOND / 1000, 0, MAX_IN_FLIGHT_IN_SLOW_LOG));
+    }
+
+    private void measureLog(TrackedLease lease) {
+        first = lease;
+        firstProposedMillis = leadership.nowMillis();
+        logLatencyMillis = 0;
+    }
+
     void onRevokeCompleted(TrackedLease lease, Outcome outcome) {
         inFlight--;
+        if (lease == first) {
+            first = null;
+            // The time of a large revocation is its own, and not that of the log.
+            if (lease != large) logLatencyMillis = leadership.nowMillis() - firstProposedMillis;
+        }
         if (lease == large) large = null;
         var leases = leadership.leases();
         if (leases == null) return;

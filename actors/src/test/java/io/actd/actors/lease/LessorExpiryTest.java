@@ -141,6 +141,19 @@ class LessorExpiryTest {
     }
 
     @Test
+    void manyLeasesExpireWhileEachWriteTakesASecond_needTwoRoundTrips() {
+        for (int i = 1; i <= 1000; i++) fixture.grant(i, 5);
+        fixture.member.holdProposals();
+        fixture.advance(Duration.ofMillis(5500));
+        for (int roundTrip = 0; roundTrip < 2; roundTrip++) {
+            fixture.advanceSeconds(1);
+            for (int held = fixture.member.heldProposals(); held > 0; held--) fixture.member.applyHeld();
+            fixture.settle();
+        }
+        assertEquals(List.of(), fixture.leases());
+    }
+
+    @Test
     void leasesWithManyKeysExpire_areRevokedOneAtATime() {
         for (int lease = 1; lease <= 2; lease++) {
             fixture.grant(lease, 5);
