@@ -85,8 +85,9 @@ final class LogWindow {
 
         long latency = nowNanos - startNanos;
         minNanos = Math.min(minNanos, latency);
-        // The limit of each sample keeps one pause from opening the window.
-        if (entriesPerMember <= 2 * MIN_COMMANDS) {
+        // The log is short if it holds at most twice what the smallest window admits of such commands.
+        if (entriesPerMember <= 2 * Math.ceilDiv(MIN_COMMANDS * COMMAND_COST, cost)) {
+            // The limit of each sample keeps one pause from opening the window.
             baseNanos += (Math.min((double) latency, 2 * baseNanos) - baseNanos) * weight;
         }
         baseNanos = Math.max(baseNanos, (double) Math.max(1, minNanos));

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class LogWindowTest {
     private final VirtualClock clock = new VirtualClock();
     private final List<Member> members = List.of(new Member(), new Member(), new Member());
+    private long cost = LogWindow.COMMAND_COST;
     private long delayNanos;
     private long serviceNanos;
     private long busyUntil;
@@ -23,14 +24,14 @@ class LogWindowTest {
         long used;
 
         void fill() {
-            for (; window.hasRoom(used); used += LogWindow.COMMAND_COST) {
+            for (; window.hasRoom(used); used += cost) {
                 long start = clock.nanoTime();
                 long before = applied;
                 busyUntil = Math.max(busyUntil, start) + serviceNanos;
                 clock.schedule(Duration.ofNanos(busyUntil + delayNanos - start), () -> {
-                    window.onApplied(LogWindow.COMMAND_COST, start, clock.nanoTime(), (++applied - before) / 3);
+                    window.onApplied(cost, start, clock.nanoTime(), (++applied - before) / 3);
                     maxLatency = Math.max(maxLatency, clock.nanoTime() - start);
-                    used -= LogWindow.COMMAND_COST;
+                    used -= cost;
                     fill();
                 });
             }
@@ -64,6 +65,28 @@ class LogWindowTest {
     void distantMembers_windowCoversTheRoundTrip() {
         run(100, 10_000, 3);
         assertServes(0.99, 300);
+    }
+
+    @Test
+    void largeValuesFloodASlowLog_revocationsWaitForFewOfThem() {
+        cost += 60_000;
+        run(5, 100, 30);
+        assertServes(0.99, 400);
+    }
+
+    @Test
+    void largeValuesBetweenDistantMembers_windowCoversTheRoundTrip() {
+        cost += 60_000;
+        run(180, 1000, 10);
+        assertServes(0.99, 500);
+    }
+
+    @Test
+    void diskBecomesSlowUnderLargeValues_throughputRecovers() {
+        cost += 60_000;
+        run(1, 1000, 2);
+        run(50, 1000, 20);
+        assertServes(0.7, 150);
     }
 
     @Test
