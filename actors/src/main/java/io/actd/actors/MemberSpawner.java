@@ -82,7 +82,7 @@ final class MemberSpawner {
     private final OperationTimer flushTimer;
     private final PeerMessageRouter routes;
     private final PeerTransport peers;
-    private final WatchActivity watchActivity = new WatchActivity();
+    private final WatchActivity watchActivity;
 
     /** The applier and the repairer notify each other, and the applier starts first. */
     private final CompletableFuture<ActorRef<StoreRepairer.Command>> startedRepairer = new CompletableFuture<>();
@@ -109,6 +109,7 @@ final class MemberSpawner {
         this.config = config;
         this.dependencies = dependencies;
         this.environment = dependencies.environment();
+        this.watchActivity = new WatchActivity(environment.clock());
         this.files = files;
         this.facade = facade;
         this.identity =

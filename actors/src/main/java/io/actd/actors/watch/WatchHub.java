@@ -193,6 +193,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
             if (synced.isEmpty()) continue;
             if (revision.isOmitted() || !route(revision, reached, before + 1)) lagAll(subscribers.values(), before + 1);
         }
+        activity.onRouted(reportedRevision);
         deliverAll(reached, before + 1);
         answerProgressRequests();
     }

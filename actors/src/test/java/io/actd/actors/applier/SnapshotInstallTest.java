@@ -104,7 +104,7 @@ class SnapshotInstallTest {
                         new PendingResponses(100, environment.memory()),
                         new ReadExecutor(Runnable::run),
                         hub.ref(),
-                        new WatchActivity(),
+                        new WatchActivity(Clock.system()),
                         lessor.ref(),
                         flusher,
                         Duration.ofMillis(100),

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.actd.actors.dispatch.EventLoop;
+import io.actd.actors.member.ManualClock;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +67,23 @@ class WatchActivityTest {
             stalled.awaitCounts(1, 1, 1);
             assertNull(stalled.activity.eventLoop());
         }
+    }
+
+    @Test
+    void revisionWaitsForABusyLoop_hubLeavesIt() {
+        var clock = ManualClock.nearOverflow();
+        var timed = new WatchActivity(clock);
+        var loop = new EventLoop(Runnable::run, () -> false);
+        timed.onCounted(1, 0, 1, loop);
+        timed.onApplied(List.of(new RevisionEvents(2, List.of())));
+        timed.onRouted(2);
+        clock.advance(Duration.ofHours(1));
+        timed.onApplied(List.of(new RevisionEvents(3, List.of())));
+        assertSame(loop, timed.eventLoop());
+
+        clock.advance(WatchActivity.MAX_DELAY.plusMillis(1));
+        timed.onApplied(List.of(new RevisionEvents(4, List.of())));
+        assertNull(timed.eventLoop());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.member.ManualClock;
 import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Clock;
@@ -62,7 +63,7 @@ final class WatchFixture implements AutoCloseable {
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
     final ManualTime time = ManualTime.get(kit.system());
     final Counts counts = new Counts();
-    final WatchActivity activity = new WatchActivity();
+    final WatchActivity activity = new WatchActivity(ManualClock.nearOverflow());
     final MvccStore store;
     final ActorRef<WatchHub.Command> hub;
     /** The events of the latest write; null if it changed nothing. */

@@ -46,6 +46,9 @@ final class ClientConnection extends ChannelDuplexHandler {
      */
     private static final int FRAMES_PER_TURN = 64;
 
+    /** A turn also ends after this time, because large frames or a lack of CPU time make it long. */
+    private static final long TURN_NANOS = Duration.ofMillis(2).toNanos();
+
     /** Nothing is read while this many requests wait for their turn on the event loop. */
     private static final int MAX_AWAITING_TURN = 256;
 
@@ -105,6 +108,8 @@ final class ClientConnection extends ChannelDuplexHandler {
     private HttpRequest template;
     private long overloadedUntilNanos = System.nanoTime();
     private long rejectedTimeoutNanos;
+    private boolean inTurn;
+    private long turnStartNanos;
     private int framesInTurn;
     private boolean lastReadWasFull;
     private boolean paused;
@@ -218,13 +223,16 @@ final class ClientConnection extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         lastReadWasFull = !((ByteBuf) message).isWritable();
+        if (!inTurn) turnStartNanos = System.nanoTime();
+        inTurn = true;
         context.fireChannelRead(message);
-        if (framesInTurn < FRAMES_PER_TURN) updateReading();
+        if (framesInTurn < FRAMES_PER_TURN && System.nanoTime() - turnStartNanos < TURN_NANOS) updateReading();
         else channel.config().setAutoRead(false); // until the turn is complete
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
+        inTurn = false;
         framesInTurn = 0;
         updateReading();
         context.fireChannelReadComplete();

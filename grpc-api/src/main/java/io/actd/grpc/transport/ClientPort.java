@@ -131,7 +131,7 @@ public final class ClientPort {
                 settings.maxConnections, config.connections().maxPerAddress());
         var requestMemory = memory.total(MemoryBudgets.Budget.REQUESTS);
         for (var loop : loops) {
-            queues.put(loop, new LoopQueues(loop, requestMemory, this::isMemoryScarce, systemConfig));
+            queues.put(loop, new LoopQueues(loop, requestMemory, this::isMemoryScarce, systemConfig, System::nanoTime));
         }
         this.memory = memory;
         this.limits = limits;

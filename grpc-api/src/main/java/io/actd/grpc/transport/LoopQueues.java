@@ -8,6 +8,7 @@ import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.scheduler.Flow;
 import io.actd.requests.scheduler.MemoryQueue;
 import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The requests that wait on one event loop: for memory, and for their turn. The loop starts a bounded number of
@@ -25,6 +27,9 @@ import java.util.function.BooleanSupplier;
  */
 final class LoopQueues {
     static final int REQUESTS_PER_ITERATION = 64;
+
+    /** An iteration starts no further turn after this time. Responses and watch events wait for it on the same loop. */
+    static final long ITERATION_NANOS = Duration.ofMillis(5).toNanos();
 
     /** The responses to the requests of one turn share a system call. */
     private static final int REQUESTS_PER_TURN = 16;
@@ -40,13 +45,20 @@ final class LoopQueues {
 
     private final EventExecutor loop;
     private final BooleanSupplier memoryIsScarce;
+    private final LongSupplier nanoTime;
     private final FairQueue<Flow> turns = new FairQueue<>();
     private final Map<Flow, Queue<Runnable>> requests = new HashMap<>();
     private int queued;
     private int started;
     private boolean iterationScheduled;
 
-    LoopQueues(EventExecutor loop, MemoryBudgets.Pool requestMemory, BooleanSupplier memoryIsScarce, Config config) {
+    LoopQueues(
+            EventExecutor loop,
+            MemoryBudgets.Pool requestMemory,
+            BooleanSupplier memoryIsScarce,
+            Config config,
+            LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.loop = loop;
         this.memoryIsScarce = memoryIsScarce;
         Executor unlessClosed = new EventLoop(loop, loop::inEventLoop)::offer;
@@ -84,7 +96,11 @@ final class LoopQueues {
     private void iterate() {
         iterationScheduled = false;
         started = 0;
-        while (queued > 0 && started < REQUESTS_PER_ITERATION) runTurn();
+        long startNanos = nanoTime.getAsLong();
+        while (queued > 0 && started < REQUESTS_PER_ITERATION) {
+            runTurn();
+            if (nanoTime.getAsLong() - startNanos >= ITERATION_NANOS) break;
+        }
         if (started > 0) scheduleIteration();
     }
 

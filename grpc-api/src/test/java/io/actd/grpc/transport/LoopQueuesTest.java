@@ -11,17 +11,20 @@ import io.actd.statemachine.operation.Operation;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class LoopQueuesTest {
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final List<String> started = new ArrayList<>();
     private boolean scarce;
+    private long nanos;
     private final LoopQueues queues = new LoopQueues(
             loop.eventLoop(),
             MemoryBudgets.ofHeap(1 << 30).of(MemoryBudgets.Budget.REQUESTS),
             () -> scarce,
-            ConfigFactory.load());
+            ConfigFactory.load(),
+            () -> nanos);
 
     private void send(String user, int connections, int requests) {
         for (int i = 0; i < requests; i++) {
@@ -40,6 +43,21 @@ class LoopQueuesTest {
         assertEquals(2200, started.size());
         assertEquals(LoopQueues.REQUESTS_PER_ITERATION + 400, started.lastIndexOf("one"), 32);
         assertTrue(queues.tryStart());
+    }
+
+    @Test
+    void slowRequests_otherTasksOfTheLoopWaitForOneTurn() {
+        var flow = new Flow(Operation.Priority.NORMAL, new Client(Client.Kind.USER, "slow"), 0);
+        for (int i = 0; i < LoopQueues.REQUESTS_PER_ITERATION; i++) {
+            queues.startLater(flow, () -> {
+                nanos += LoopQueues.ITERATION_NANOS;
+                started.add("request");
+            });
+        }
+        loop.eventLoop().schedule(() -> started.add("event"), 0, TimeUnit.NANOSECONDS);
+        while (loop.runScheduledPendingTasks() >= 0) {}
+        assertEquals(16, started.indexOf("event"));
+        assertEquals(LoopQueues.REQUESTS_PER_ITERATION + 1, started.size());
     }
 
     @Test
