@@ -252,7 +252,7 @@ class LimitsTest {
             }
             var late = new ByteArrayOutputStream();
             for (int i = 0; i < 10_000; i++) late.writeBytes(frame(RST_STREAM, 0, 1, new byte[4]));
-            late.writeBytes(frame(HEADERS, 4, 3, headers("/etcdserverpb.KV/Range")));
+            late.writeBytes(frame(HEADERS, 4, 3, headers("/etcdserverpb.Watch/Watch")));
             socket.getOutputStream().write(late.toByteArray());
             assertEquals(REFUSED_STREAM, next(socket, RST_STREAM)[3]);
         }

@@ -74,6 +74,13 @@ class MemoryShortageTest {
     }
 
     @Test
+    void grpcPut_isRejectedWithTheErrorOfEtcd() {
+        exhaust(Budget.CONNECTIONS);
+        var error = TestServer.errorOf(() -> new TestCalls(server).put("k", "v".repeat(100_000)));
+        assertEquals("UNKNOWN etcdserver: too many requests", error);
+    }
+
+    @Test
     void grpcWatch_getsEventsAndFurtherWatches() throws Exception {
         var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
         var requests = StreamCallsTest.watch(server.channel(), responses);

@@ -59,6 +59,12 @@ final class ClientConnection extends ChannelDuplexHandler {
     private static final Duration MAX_STALL = Duration.ofSeconds(2);
 
     /**
+     * With a keep-alive stream, reading resumes after this long in any case, because its next message is behind the
+     * unread requests. Those that then find no memory are rejected.
+     */
+    private static final Duration MAX_KEEP_ALIVE_STALL = Duration.ofMillis(500);
+
+    /**
      * How long a rejection marks a connection as overloaded. Further ones do not extend that, because the mark itself
      * causes them.
      */
@@ -92,6 +98,9 @@ final class ClientConnection extends ChannelDuplexHandler {
 
     /** The memory of the admitted requests whose bodies are still arriving. */
     long uploadBytes;
+
+    /** The number of open streams that renew leases. */
+    int keepAliveStreams;
 
     private final ClientMemory addressMemory;
 
@@ -197,10 +206,10 @@ final class ClientConnection extends ChannelDuplexHandler {
         schedule(
                 () -> {
                     stallCheckScheduled = false;
-                    stalled = dequeued == before;
+                    stalled = dequeued == before || keepAliveStreams > 0;
                     addAwaitingMemory(0, of);
                 },
-                MAX_STALL);
+                keepAliveStreams > 0 ? MAX_KEEP_ALIVE_STALL : MAX_STALL);
     }
 
     void onHandshake(SSLSession session) {

@@ -54,6 +54,7 @@ abstract class Exchange {
 
     private boolean headersOnly;
     private boolean privileged;
+    private boolean renewsLeases;
     /** Whether the handler has yet to respond. */
     private boolean pending;
 
@@ -165,11 +166,15 @@ abstract class Exchange {
         headersOnly = request.isHead();
         if (!tryHold(request.sizeBytes())) {
             opened.recordUnserved(true);
-            rejectUnopened(request.isGrpc());
+            // etcd's clients open a refused watch or keep-alive stream again, whereas the error would end it for good.
+            if (request.isGrpc() && opened.route.isClientStreaming()) refuse();
+            else rejectUnopened(request.isGrpc());
             return false;
         }
         admission = opened;
         privileged = opened.sender.privileged();
+        renewsLeases = privileged && opened.route.isClientStreaming();
+        if (renewsLeases) connection.keepAliveStreams++;
         return true;
     }
 
@@ -350,6 +355,7 @@ abstract class Exchange {
         body.discard();
         sender.close();
         memory.release(headBytes);
+        if (renewsLeases) connection.keepAliveStreams--;
         abandon();
     }
 

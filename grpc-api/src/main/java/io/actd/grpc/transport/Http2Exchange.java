@@ -95,12 +95,6 @@ final class Http2Exchange extends Exchange {
         return System.nanoTime() - openedNanos >= MIN_WAIT_NANOS;
     }
 
-    /** Refuses the stream, which a gRPC client then repeats by itself. */
-    @Override
-    void rejectUnopened(boolean grpc) {
-        refuse();
-    }
-
     void receive(ByteBuf data, boolean last) {
         boolean first = isNew() && body.receivedBytes() < FrameValidator.PREFIX_BYTES;
         if (first && isUnaryGrpc()) body.expectMessage(data);

@@ -168,7 +168,11 @@ final class ResponseSender implements ResponseSink {
         int length = buffer.readableBytes();
         var memory = exchange.memory();
         if (writeAheadBytes.get() + length > MAX_WRITE_AHEAD_BYTES || !connection.tryAcquireSpare(memory, length)) {
-            return writeOnLoop(buffer, remainingBytes, written -> countIfStalled(written, length));
+            return writeOnLoop(buffer, remainingBytes, written -> {
+                countIfStalled(written, length);
+                // The source waits, and under a flood a later flush would queue behind all other tasks of the loop.
+                if (connection.port.isMemoryScarce()) connection.channel.flush();
+            });
         }
         writeAheadBytes.addAndGet(length);
         writeOnLoop(buffer, remainingBytes, written -> {}).thenRun(() -> {
