@@ -78,20 +78,14 @@ final class StrayRecordsTest {
         assertTrue(member.store.checkpoint().wasLoaded());
         assertHealed();
 
-        files.disk.delete(StoreFiles.CHECKPOINT);
-        files.disk.syncDirectory(StoreFiles.CHECKPOINT.getParent());
-        member.crash();
-        assertFalse(member.store.checkpoint().wasLoaded());
+        startWithoutCheckpoint();
         assertHealed();
     }
 
     @Test
     void supersededRecordsWithoutACheckpoint_areDeleted() throws IOException {
         bringBack(SMALL_PUT, SMALL_TOMBSTONE, LARGE_TOMBSTONE, SUPERSEDED_PUT);
-        files.disk.delete(StoreFiles.CHECKPOINT);
-        files.disk.syncDirectory(StoreFiles.CHECKPOINT.getParent());
-        member.crash();
-        assertFalse(member.store.checkpoint().wasLoaded());
+        startWithoutCheckpoint();
         assertHealed();
     }
 
@@ -109,6 +103,13 @@ final class StrayRecordsTest {
         bringBack();
         member.crash();
         assertArrayEquals(RevisionKeys.start(COMPACTED), member.backend.stored().verifiedCompaction());
+    }
+
+    private void startWithoutCheckpoint() throws IOException {
+        files.disk.delete(StoreFiles.CHECKPOINT);
+        files.disk.syncDirectory(StoreFiles.CHECKPOINT.getParent());
+        member.crash();
+        assertFalse(member.store.checkpoint().wasLoaded());
     }
 
     private void assertHealed() {
