@@ -168,6 +168,13 @@ class BadInputTest {
     }
 
     @Test
+    void pathWithTooManySegments_failsOnlyTheRequest() throws Exception {
+        var both = exchange(HttpRequest.newBuilder(uri("/a".repeat(100_000) + "/..".repeat(100_000))));
+        assertEquals(
+                List.of(414, 200), both.stream().map(HttpResponse::statusCode).toList());
+    }
+
+    @Test
     void compressedRequests_onlyBoundedGzipIsAccepted() throws Exception { // spec LM-2
         var unknown = put(VALID).header("grpc-encoding", "snappy");
         assertEquals("12 grpc: Decompressor is not installed for grpc-encoding \"snappy\"", status(unknown));

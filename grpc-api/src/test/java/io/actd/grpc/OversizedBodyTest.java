@@ -1,11 +1,13 @@
 package io.actd.grpc;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.PutRequest;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -81,11 +83,33 @@ class OversizedBodyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/v3/kv/put"})
+    @ValueSource(strings = {"/v3/kv/put", "/v3/watch", "/v3/lease/keepalive"})
     void chunkedBodyThatNeverEnds_isRejected(String path) throws Exception {
         try (var socket = request("POST " + path, "Transfer-Encoding: chunked")) {
             send(socket, chunk("{\"key\":\"") + chunk("A".repeat(MEGABYTE)).repeat(MEGABYTES));
             assertLimitError(socket);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, MEGABYTES})
+    void webSocketMessageInAnyNumberOfFrames_getsTheErrorAfterItIsSent(int frames) throws Exception {
+        var upgrade = "Connection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
+                + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==";
+        try (var socket = request("GET /v3/watch", upgrade)) {
+            readUntil(socket, "\r\n\r\n");
+            var out = new DataOutputStream(socket.getOutputStream());
+            int length = MEGABYTES * MEGABYTE / frames;
+            for (int i = 0; i < frames; i++) {
+                out.writeByte((i == 0 ? 1 : 0) | (i == frames - 1 ? 0x80 : 0)); // text, final
+                out.writeByte(0xff); // masked, with a length of eight bytes
+                out.writeLong(length);
+                out.writeInt(0);
+                send(socket, (i == 0 ? "{" : " ") + " ".repeat(length - 1));
+            }
+            assertTrue(readUntil(socket, "\"}}").contains(ERROR));
+            assertArrayEquals(new byte[] {(byte) 0x88}, socket.getInputStream().readNBytes(1), "a close frame");
+            socket.getInputStream().readAllBytes(); // throws unless the member closes the connection
         }
     }
 

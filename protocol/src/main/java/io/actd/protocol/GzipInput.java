@@ -5,8 +5,8 @@ import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Decompresses gzip data from an untrusted source. The JDK's stream calls itself for each empty member (RFC 1952 §2.2),
- * so that a series of them overflows the stack. This one reads them in a loop. Not thread-safe.
+ * Decompresses gzip data from an untrusted source. The JDK's stream calls itself for each empty member of the data, so
+ * that a series of them overflows the stack. This one reads them in a loop. Not thread-safe.
  */
 public final class GzipInput extends GZIPInputStream {
     private boolean reading;

@@ -51,10 +51,13 @@ public final class Exchanges {
      *
      * @param serve receives the client's bytes with arbitrary boundaries, and sends lines of UTF-8, each of which
      *     becomes one frame
+     * @param tooLarge what the source of the frames fails with at one of more than {@code maxFrameBytes}
      */
     public record WebSocketSession(
             Function<Source<ByteString, ?>, StreamedBody> serve,
-            @Nullable String subprotocol) {}
+            @Nullable String subprotocol,
+            int maxFrameBytes,
+            GrpcStatus tooLarge) {}
 
     private Exchanges() {}
 

@@ -96,7 +96,10 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
         var caller =
                 JsonHeaders.of(Exchanges.withoutLifetime(request), metadata).caller();
         var session = new Exchanges.WebSocketSession(
-                frames -> serveWebSocket(method, frames, caller), bearer ? BEARER : null);
+                frames -> serveWebSocket(method, frames, caller),
+                bearer ? BEARER : null,
+                bodies.maxJsonBytes(),
+                bodies.tooLarge());
         return HttpResponse.create().withStatus(101).addAttribute(Exchanges.WEB_SOCKET, session);
     }
 

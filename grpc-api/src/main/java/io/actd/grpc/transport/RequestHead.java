@@ -1,5 +1,6 @@
 package io.actd.grpc.transport;
 
+import com.google.common.base.CharMatcher;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.requests.Caller;
@@ -35,6 +36,9 @@ final class RequestHead {
     static final int MAX_BYTES = 1 << 21;
 
     static final int MAX_FIELDS = 250;
+
+    /** pekko-http normalizes a path recursively. */
+    private static final int MAX_SEGMENTS = 4096;
 
     private static final int FIELD_BYTES = 32;
     private static final String GRPC_TYPE = "application/grpc";
@@ -150,6 +154,9 @@ final class RequestHead {
             var known = HttpMethods.lookup(method)
                     .orElseThrow(() ->
                             new RejectedException(501, GrpcStatus.unimplemented("unknown HTTP method " + method)));
+            if (CharMatcher.is('/').countIn(path()) > MAX_SEGMENTS) {
+                throw new RejectedException(414, "actd: the path has more than " + MAX_SEGMENTS + " segments");
+            }
             headers.addFirst(RawRequestURI.create(target));
             return template.addAttribute(Exchanges.ORIGIN, origin)
                     .withMethod(known)

@@ -3,6 +3,8 @@ package io.actd.grpc.transport;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.Exchanges.WebSocketSession;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.RpcException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -18,6 +20,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
@@ -26,6 +29,8 @@ import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,7 +40,9 @@ import scala.Tuple2;
 
 /** Runs the handler's {@link WebSocketSession}, and sends each of its messages as one frame (spec wire.md §8.3). */
 final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame> {
-    private static final int MAX_FRAME_BYTES = 16 << 20;
+    /** A client that was still sending when its session ended is disconnected after this long without input. */
+    private static final int QUIET_SECONDS = 1;
+
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
 
     private final ClientConnection connection;
@@ -79,13 +86,16 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                 Unpooled.EMPTY_BUFFER,
                 request.headers(),
                 EmptyHttpHeaders.INSTANCE);
-        var handshaker =
-                new WebSocketServerHandshaker13(request.uri(), accepted.subprotocol(), false, MAX_FRAME_BYTES) {
-                    @Override
-                    protected WebSocketFrameDecoder newWebsocketDecoder() {
-                        return new FrameDecoder(decoderConfig());
-                    }
-                };
+        var config = WebSocketDecoderConfig.newBuilder()
+                .maxFramePayloadLength(accepted.maxFrameBytes())
+                .closeOnProtocolViolation(false)
+                .build();
+        var handshaker = new WebSocketServerHandshaker13(request.uri(), accepted.subprotocol(), config) {
+            @Override
+            protected WebSocketFrameDecoder newWebsocketDecoder() {
+                return new FrameDecoder(config, accepted.tooLarge());
+            }
+        };
         handshaker
                 .handshake(connection.channel, full, headers, connection.channel.newPromise())
                 .addListener(done -> {
@@ -102,6 +112,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
     @Override
     protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
         if (exchange.isClosed() || frame instanceof PongWebSocketFrame) return;
+        if (!(frame instanceof PingWebSocketFrame)) exchange.expectsFragment = !frame.isFinalFragment();
         if (frame instanceof PingWebSocketFrame) {
             exchange.pong(ByteBufUtil.getBytes(frame.content()));
         } else if (frame instanceof CloseWebSocketFrame) {
@@ -127,6 +138,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == ClientPort.Event.SHUTDOWN) connection.schedule(connection::abort, SHUTDOWN_TIMEOUT);
+        else if (event instanceof IdleStateEvent) context.close();
     }
 
     @Override
@@ -140,9 +152,11 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
      */
     private final class FrameDecoder extends WebSocket13FrameDecoder {
         private final MemoryBudgets.Reservation buffered = exchange.memory().reserve();
+        private final GrpcStatus tooLarge;
 
-        FrameDecoder(WebSocketDecoderConfig config) {
+        FrameDecoder(WebSocketDecoderConfig config, GrpcStatus tooLarge) {
             super(config);
+            this.tooLarge = tooLarge;
         }
 
         @Override
@@ -153,6 +167,20 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                     || buffered.tryResize(internalBuffer().capacity())) return;
             context.pipeline().remove(this);
             exchange.failForMemory();
+        }
+
+        /** Ends the session with its own error if a frame is too long, so that the client can read it. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause instanceof CorruptedWebSocketFrameException violation) {
+                if (violation.closeStatus().equals(WebSocketCloseStatus.MESSAGE_TOO_BIG)) {
+                    context.pipeline().remove(this);
+                    exchange.fail(new RpcException(tooLarge));
+                    return;
+                }
+                connection.channel.writeAndFlush(new CloseWebSocketFrame(violation.closeStatus()));
+            }
+            connection.fail(cause);
         }
 
         @Override
@@ -167,6 +195,9 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
 
         /** The payload of the last ping, while its pong waits for the end of a frame. */
         private byte @Nullable [] unanswered;
+
+        private boolean expectsFragment;
+        private boolean lingering;
 
         FrameExchange(ClientConnection connection) {
             super(connection);
@@ -213,9 +244,19 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
             connection.pauseReading(false);
         }
 
+        /** Waits for a client that is still sending, because a close with unread input would reset the connection. */
         @Override
         void closeIfDone() {
-            if (sender.isComplete()) connection.channel.close();
+            if (!sender.isComplete() || lingering) return;
+            lingering = (expectsFragment || body.rejection() != null) && connection.channel.isOpen();
+            if (!lingering) {
+                connection.channel.close();
+                return;
+            }
+            body.discard();
+            connection.channel.pipeline().addFirst(new IdleStateHandler(QUIET_SECONDS, 0, 0));
+            var deadline = connection.schedule(connection::abort, connection.port.settings.requestTimeout);
+            connection.channel.closeFuture().addListener(closed -> deadline.cancel(false));
         }
 
         @Override
