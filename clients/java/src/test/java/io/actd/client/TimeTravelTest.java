@@ -104,6 +104,8 @@ class TimeTravelTest {
             } catch (InexactTimeException e) {
                 assertTrue(e.earliestRevision() <= revision && revision <= e.latestRevision(), e.getMessage());
                 assertEquals(e.earliestRevision(), app.revisionAt(time, Keys.prefix("app/")));
+                var changes = root.changes(Keys.all(), e.earliestRevision(), e.latestRevision());
+                assertTrue(changes.getFirst().precision().toMillis() > 0);
                 refused.add(time);
             }
         });

@@ -98,10 +98,11 @@ public record Changes(ChangesRequest request) implements Query {
         var response =
                 ChangesResponse.newBuilder().setHeader(state.header(revision)).setCompactRevision(compacted);
         for (var event : page.events()) {
+            var span = RevisionTimes.of(state).spanOf(event.getKv().getModRevision());
             var change = Change.newBuilder()
                     .setEvent(request.getKeysOnly() ? withoutValues(event) : event)
-                    .setUnixMillis(
-                            RevisionTimes.of(state).millisOf(event.getKv().getModRevision()));
+                    .setUnixMillis(span.lastMillis())
+                    .setPrecisionMillis(span.lastMillis() - span.firstMillis());
             if (request.getByRevision()) change.setSummary(page.summaries().get(response.getChangesCount()));
             response.addChanges(change);
         }
