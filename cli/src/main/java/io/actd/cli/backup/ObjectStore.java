@@ -28,6 +28,8 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -78,6 +80,9 @@ final class ObjectStore implements AutoCloseable {
         var endpoints = S3EndpointProvider.defaultProvider();
         this.client = call("open", "", () -> S3Client.builder()
                 .region(region())
+                .httpClientBuilder(Apache5HttpClient.builder()
+                        .tlsSocketStrategy(ObjectStoreTls.strategy(
+                                SystemPropertyTlsKeyManagersProvider.create().keyManagers())))
                 // A custom endpoint rarely has a DNS name for each bucket.
                 .endpointProvider(request -> endpoints.resolveEndpoint(request.toBuilder()
                         .forcePathStyle(request.endpoint() != null)
