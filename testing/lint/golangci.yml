@@ -1,4 +1,6 @@
 version: "2"
+run:
+  allow-parallel-runners: true
 linters:
   default: standard # errcheck, govet, ineffassign, staticcheck and unused
   exclusions:
