@@ -204,10 +204,8 @@ public final class Member {
 
     /** Applies no entry and casts no vote until the start protocol knows that the peers have been upgraded too. */
     private Behavior<Command> awaitingUpgrade(MemberFacade facade, MemberFiles opened) {
-        var cluster = opened.machine().view().members();
-        var loaded = new StartProtocol.LoadedOutdated(
-                cluster.all(), cluster.membership().voters());
-        Objects.requireNonNull(startDriver).tell(new StartDriver.Step(loaded));
+        Objects.requireNonNull(startDriver)
+                .tell(StartDriver.Step.loadedOutdated(opened.machine().view().members()));
         return enter(Phase.OPENING, command -> switch (command) {
             case FromStartDriver(StartDriver.Upgrade()) -> catchingUp(spawnActors(facade, opened));
             default -> inAnyPhase(command);

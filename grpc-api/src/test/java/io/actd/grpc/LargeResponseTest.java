@@ -71,8 +71,9 @@ class LargeResponseTest {
     @Test
     void txnWithManyRanges_getsAllItsResponses() {
         var counts = TxnRequest.newBuilder();
-        for (int i = 0; i < 100; i++)
+        for (int i = 0; i < 100; i++) {
             counts.addSuccessBuilder().setRequestRange(ALL.toBuilder().setCountOnly(true));
+        }
         var txn = TxnRequest.newBuilder();
         txn.addSuccessBuilder().setRequestTxn(counts);
         txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(bytes("k0"));

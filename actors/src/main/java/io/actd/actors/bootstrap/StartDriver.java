@@ -18,6 +18,7 @@ import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
+import io.actd.statemachine.cluster.ClusterTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +53,13 @@ public final class StartDriver extends AbstractMatchingBehavior<StartDriver.Comm
     public record Opened(MemberApi member) implements Command {}
 
     /** Passes an event to the protocol. */
-    public record Step(Event event) implements Command {}
+    public record Step(Event event) implements Command {
+        /** Returns the step for a member that has loaded an outdated store with this cluster. */
+        public static Step loadedOutdated(ClusterTable cluster) {
+            return new Step(new StartProtocol.LoadedOutdated(
+                    cluster.all(), cluster.membership().voters()));
+        }
+    }
 
     /** The request of another process. */
     public record Request(ClusterInfoRequest request, ActorRef<ClusterInfoResponse> replyTo) implements Command {}

@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Migrates a backup that has watch events instead of a log. actd 0.1.0 wrote those, and 0.2.0 did so for etcd. The events
- * of each revision become one log entry, which writes the same records as the server did. The files are only read.
+ * Migrates a backup that has watch events instead of a log. actd 0.1.0 wrote those, and 0.2.0 did so for etcd. The
+ * events of each revision become one log entry, which writes the same records as the server did. The files are only
+ * read.
  *
  * <p>The server has accepted every saved write, so nothing in the snapshot may reject one. Its alarms are therefore
  * disarmed, and its quotas are lifted until {@link #finish}.
@@ -123,7 +124,9 @@ final class EventConverter {
     private void commit() {
         if (txn.getSuccessCount() == 0) return;
         if (!limitsLifted) liftLimits();
-        for (var operation : txn.getSuccessList()) grant(operation.getRequestPut().getLease());
+        for (var operation : txn.getSuccessList()) {
+            grant(operation.getRequestPut().getLease());
+        }
         command().setTxn(txn.build());
         txn.clear();
         nextRevision++;

@@ -100,13 +100,7 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
         }
         var source = new StoppedMember(dataDir, walDir);
         requireSeparate(source, outputDir);
-        if (outputWalDir != null) {
-            requireSeparate(source, outputWalDir);
-            if (real(outputWalDir).resolveSibling(".").equals(real(source.wal()).resolveSibling("."))) {
-                throw CommandException.error("the old and the new WAL need different parent directories,"
-                        + " because each has its disk.json there");
-            }
-        }
+        if (outputWalDir != null) requireSeparateWal(source, outputWalDir);
         if (!DamagedFiles.list(outputDir, ".*").isEmpty()) {
             throw CommandException.error("output-dir \"" + outputDir + "\" is not empty");
         }
@@ -122,6 +116,14 @@ final class SalvageCommand extends LocalCommand implements Salvager.Report {
                 + " uncertain; authentication is " + (result.authEnabled() ? "on" : "off"));
         printError("start it with --name " + members.self() + " --initial-cluster " + members.initialCluster()
                 + " --data-dir " + outputDir + (outputWalDir == null ? "" : " --wal-dir " + outputWalDir));
+    }
+
+    private static void requireSeparateWal(StoppedMember source, Path output) throws IOException {
+        requireSeparate(source, output);
+        if (real(output).resolveSibling(".").equals(real(source.wal()).resolveSibling("."))) {
+            throw CommandException.error("the old and the new WAL need different parent directories,"
+                    + " because each has its disk.json there");
+        }
     }
 
     private static void requireSeparate(StoppedMember source, Path output) throws IOException {

@@ -1,12 +1,12 @@
 package io.actd.cli.backup;
 
-import io.actd.protocol.api.LeaseTimeToLiveResponse;
-import io.actd.protocol.api.WatchResponse;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.persistence.backend.Compressor;
 import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

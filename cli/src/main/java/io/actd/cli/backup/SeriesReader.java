@@ -1,8 +1,8 @@
 package io.actd.cli.backup;
 
-import io.actd.protocol.api.WatchResponse;
 import com.google.protobuf.Message;
 import io.actd.extensions.backup.AppliedLog;
+import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
 import java.io.IOException;
 import java.util.List;

@@ -24,8 +24,8 @@
  * with an empty page that says where its entries begin. Type 2 is the {@code HashKVResponse} for the revision of a
  * snapshot. Type 5 is a page that shrinks by compression: its uncompressed length as a u32, and an LZ4 block.
  *
- * <p>actd 0.1.0 and 0.2.0 wrote two more types. Type 1 is a {@code WatchResponse} of a watch of all keys, and type 3 the
- * {@code LeaseTimeToLiveResponse} for a lease that a later event uses. They count only in a series without a log.
+ * <p>actd 0.1.0 and 0.2.0 wrote two more types. Type 1 is a {@code WatchResponse} of a watch of all keys, and type 3
+ * the {@code LeaseTimeToLiveResponse} for a lease that a later event uses. They count only in a series without a log.
  */
 @NullMarked
 package io.actd.cli.backup;

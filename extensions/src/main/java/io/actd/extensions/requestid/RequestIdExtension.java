@@ -1,6 +1,5 @@
 package io.actd.extensions.requestid;
 
-import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.extensions.Extension;
 import io.actd.extensions.MemberSetup;
 import io.actd.grpc.metrics.MetricRegistry;
@@ -11,6 +10,7 @@ import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.StateExtension;
 import io.actd.statemachine.StateView;
 import io.actd.statemachine.Table;
+import io.actd.statemachine.cluster.ClusterTable;
 import java.util.List;
 import java.util.Set;
 import org.apache.pekko.stream.javadsl.Source;

@@ -1,6 +1,5 @@
 package io.actd.extensions.requestid;
 
-import java.util.function.Predicate;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
@@ -15,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,7 +162,9 @@ public final class RequestTable implements Table {
         // A member with a slow clock accepts the IDs that the others accept.
         long clock = partition == null ? commandMillis : Math.max(commandMillis, partition.clock());
         if (key.time() - clock <= (filling ? MAX_AHEAD_WHEN_FILLING_MILLIS : MAX_AHEAD_MILLIS)) return null;
-        return corrects && key.time() <= usableMillis(key.user(), commandMillis) ? null : EtcdError.REQUEST_ID_IN_FUTURE;
+        return corrects && key.time() <= usableMillis(key.user(), commandMillis)
+                ? null
+                : EtcdError.REQUEST_ID_IN_FUTURE;
     }
 
     /** Returns whether results that may still be asked for take half of what the user may keep. */

@@ -1,7 +1,5 @@
 package io.actd.cli.backup;
 
-import io.actd.protocol.api.LeaseTimeToLiveResponse;
-import io.actd.protocol.api.WatchResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
