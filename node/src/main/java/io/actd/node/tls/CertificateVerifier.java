@@ -27,7 +27,7 @@ final class CertificateVerifier extends CaTrustManager {
         this.revoked = revoked;
     }
 
-    private void checkRevocation(X509Certificate[] chain) throws CertificateException {
+    void checkRevocation(X509Certificate[] chain) throws CertificateException {
         if (revoked == null) return;
         for (var certificate : chain) {
             if (revoked.getRevokedCertificate(certificate.getSerialNumber()) != null) {

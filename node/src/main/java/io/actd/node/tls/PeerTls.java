@@ -6,6 +6,7 @@ import io.actd.actors.peer.transport.PeerSecret;
 import io.actd.actors.peer.transport.TlsProvider;
 import io.actd.persistence.environment.UncheckedIo;
 import io.actd.protocol.x509.CertificateNames;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -111,6 +112,11 @@ public final class PeerTls implements TlsProvider {
         throw new SSLPeerUnverifiedException("the certificate of " + certificate.getSubjectX500Principal() + " is for "
                 + names + ", which is neither " + address.getHostAddress()
                 + " nor the host of a member");
+    }
+
+    @Override
+    public void closeWhenRevoked(SslHandler handler) throws SSLException {
+        context().closeWhenRevoked(handler);
     }
 
     private static X509Certificate certificate(SSLSession session) throws SSLPeerUnverifiedException {

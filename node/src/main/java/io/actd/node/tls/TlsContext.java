@@ -4,7 +4,6 @@ import io.actd.protocol.Pem;
 import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.peer.PeerProto.CertificateValidity;
-import io.actd.protocol.x509.CaTrustManager;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
@@ -12,6 +11,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ public final class TlsContext {
             @Nullable KeyMaterial outgoing,
             List<X509Certificate> trustedCa,
             @Nullable X509CRL revoked,
-            CaTrustManager trust,
+            CertificateVerifier trust,
             SSLContext serverContext,
             SSLContext clientContext,
             Map<ApplicationProtocolConfig, SslContext> clientPorts) {}
@@ -74,6 +74,8 @@ public final class TlsContext {
 
     private final TlsSettings settings;
     private final List<Path> watched;
+    private final RevocationCheck revocation =
+            new RevocationCheck(() -> current().trust());
     private volatile Loaded loaded;
 
     /** Written after {@link #loaded}. Empty while a file is invalid, so that it is reloaded later. */
@@ -316,7 +318,13 @@ public final class TlsContext {
     /** Returns the context for a new connection to a client port, which offers these protocols. */
     public SslContext clientPort(ApplicationProtocolConfig alpn) {
         var material = current();
-        return material.clientPorts().computeIfAbsent(alpn, absent -> nettyContext(material, alpn));
+        var context = material.clientPorts().computeIfAbsent(alpn, absent -> nettyContext(material, alpn));
+        return material.revoked() == null ? context : revocation.watching(context);
+    }
+
+    /** Closes the connection of this handler within seconds of the revocation of the other side's certificate. */
+    void closeWhenRevoked(SslHandler handler) {
+        if (settings.trust().crl().isPresent()) revocation.watch(handler);
     }
 
     /** Returns the engine for an incoming connection. */

@@ -107,6 +107,7 @@ record Dialer(PeerIo io, TlsProvider tls, RateLimitedLogger log) {
                 var reason = done.cause() == null ? "timeout" : PeerIo.describe(done.cause());
                 throw new IOException("TLS handshake failed: " + reason, done.cause());
             }
+            tls.closeWhenRevoked(ssl);
         }
         if (tls.secret() == PeerSecret.NONE) {
             channel.write(Unpooled.copyInt(PeerPort.PREFACE));

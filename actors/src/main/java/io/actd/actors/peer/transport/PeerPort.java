@@ -218,7 +218,9 @@ final class PeerPort {
                 var session = ssl.engine().getSession();
                 var remote = channel.remoteAddress();
                 Callable<Channel> verify = () -> {
-                    if (!secretInTls) tls.verifyClient(session, remote);
+                    if (secretInTls) return channel;
+                    tls.verifyClient(session, remote);
+                    tls.closeWhenRevoked(ssl);
                     return channel;
                 };
                 offload(channel, io.blocking, verify, this::resume);

@@ -1,5 +1,6 @@
 package io.actd.actors.peer.transport;
 
+import io.netty.handler.ssl.SslHandler;
 import java.net.SocketAddress;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -50,4 +51,11 @@ public interface TlsProvider {
      * @throws SSLException if the connection must be rejected
      */
     void verifyClient(SSLSession session, SocketAddress remote) throws SSLException;
+
+    /**
+     * Has an established connection closed once the certificate of the other side is revoked.
+     *
+     * @throws SSLException if the certificates or keys are missing or unusable
+     */
+    default void closeWhenRevoked(SslHandler handler) throws SSLException {}
 }
