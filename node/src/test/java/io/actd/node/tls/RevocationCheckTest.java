@@ -72,8 +72,9 @@ class RevocationCheckTest {
 
     private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
         from.runPendingTasks();
-        while (!from.outboundMessages().isEmpty())
+        while (!from.outboundMessages().isEmpty()) {
             to.writeInbound(from.outboundMessages().remove());
+        }
     }
 
     private static boolean staysOpen(EmbeddedChannel channel) {
