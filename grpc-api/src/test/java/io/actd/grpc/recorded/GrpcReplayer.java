@@ -186,6 +186,8 @@ final class GrpcReplayer implements AutoCloseable {
     }
 
     private static JsonNode recorded(JsonNode step) {
+        // A deliberate difference; see docs/reference/differences-from-etcd.md.
+        if (step.has("answers_of_actd")) return step.get("answers_of_actd");
         if (step.has("answers")) return step.get("answers");
         var one = JsonNodeFactory.instance.arrayNode();
         if (step.has("answer")) one.add(step.get("answer"));
