@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,16 +29,22 @@ class NemesisTest {
     /** Outlasts every fault of these tests, and the restart or the replacement after it. */
     private static final Duration LOAD = Duration.ofSeconds(20);
 
-    /** A plan whose clients never pause for long, so that every fault takes effect. */
-    private static final Plan BUSY = LongStream.rangeClosed(1, 1000)
-            .mapToObj(seed -> Plan.mixed(seed, 3))
-            .filter(plan -> plan.clients().pauseNanos() <= 2_000_000_000L && plan.spares() == 1)
-            .findFirst()
-            .orElseThrow()
-            .withLoad(LOAD);
+    private static final Plan BUSY = busyPlans().findFirst().orElseThrow();
+
+    /** Plans whose clients never pause for long, so that every fault takes effect. */
+    private static Stream<Plan> busyPlans() {
+        return LongStream.rangeClosed(1, 1000)
+                .mapToObj(seed -> Plan.mixed(seed, 3))
+                .filter(plan -> plan.clients().pauseNanos() <= 2_000_000_000L && plan.spares() == 1)
+                .map(plan -> plan.withLoad(LOAD));
+    }
 
     private static Map<Kind, Integer> counted(PlannedFault... faults) {
-        var report = Simulation.run(BUSY.withFaults(List.of(faults)));
+        return counted(BUSY, faults);
+    }
+
+    private static Map<Kind, Integer> counted(Plan plan, PlannedFault... faults) {
+        var report = Simulation.run(plan.withFaults(List.of(faults)));
         assertEquals(List.of(), report.violations());
         return report.faults();
     }
@@ -112,11 +119,10 @@ class NemesisTest {
         for (int variant = 0; variant < 4; variant++) assertTrue(someFlipRejectsTheStart(variant), "case " + variant);
     }
 
-    /** A bit may do no harm, so this tries at several times. */
+    /** A bit may do no harm, and the seed decides which one is flipped. So this tries several seeds. */
     private static boolean someFlipRejectsTheStart(int variant) {
-        return LongStream.range(0, 12)
-                .mapToObj(attempt -> new PlannedFault(AT + attempt * LONG / 12, Kind.FLIPPED_BIT, 1, 0, variant))
-                .anyMatch(flip -> counted(flip).containsKey(Kind.FLIPPED_BIT));
+        var flip = new PlannedFault(AT, Kind.FLIPPED_BIT, 1, 0, variant);
+        return busyPlans().limit(24).anyMatch(plan -> counted(plan, flip).containsKey(Kind.FLIPPED_BIT));
     }
 
     /** A single member cannot be replaced, so its files are restored. */
