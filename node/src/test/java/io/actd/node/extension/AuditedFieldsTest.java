@@ -25,7 +25,7 @@ class AuditedFieldsTest {
             holders_only hot_keys ignore_lease ignore_value keys_only limit linearizable max_create_revision max_mod_revision member_id
             min_create_revision min_mod_revision mod_revision newest_first order page_token prev_kv progress_notify progress_request
             result rev samples_after serializable show_managed_fields show_secrets sort_order sort_target target values watch_id
-            from_sequence_nr
+            from_sequence_nr allow_inexact
             """.split("\\s+"));
 
     /** The fields in which {@code --audit-log-prefixes} looks for keys. */
