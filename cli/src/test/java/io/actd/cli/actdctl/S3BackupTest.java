@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.cli.backup.Backup;
 import io.actd.cli.backup.BackupSeries;
 import io.actd.cli.backup.RetentionPolicy;
@@ -374,12 +375,16 @@ class S3BackupTest {
         }
     }
 
-    private void put() {
+    private void put() throws IOException {
         put("v");
     }
 
-    private void put(String value) {
-        assertEquals(0, tool.run("put", "k" + ++revision, value).exitCode());
+    private void put(String value) throws IOException {
+        // The revision jumps after a restore, so it cannot be counted.
+        var result = tool.run("put", "k" + (revision + 1), value, "-w", "json");
+        assertEquals(0, result.exitCode());
+        revision =
+                new ObjectMapper().readTree(result.out()).at("/header/revision").asLong();
     }
 
     private void compact() {
