@@ -8,6 +8,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.mvcc.revision.RevisionJumps;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.wal.Wal;
 import io.actd.protocol.extension.StandbyState.Phase;
@@ -37,8 +38,8 @@ record StoreReset(
     private static final String REQUESTED = "reset-requested";
     private static final String PREPARED = "reset-prepared";
 
-    private static final List<byte[]> REVISION_METADATA =
-            List.of(RevisionRecords.SCHEDULED, RevisionRecords.FINISHED, RevisionRecords.PLACEHOLDER);
+    private static final List<byte[]> REVISION_METADATA = List.of(
+            RevisionRecords.SCHEDULED, RevisionRecords.FINISHED, RevisionRecords.PLACEHOLDER, RevisionJumps.RECORD);
 
     /** Returns the directory for the temporary files of a standby, which each start deletes. */
     static Path workDirectory(MemberConfig config) {
