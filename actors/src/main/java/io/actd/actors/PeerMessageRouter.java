@@ -76,9 +76,8 @@ final class PeerMessageRouter implements PeerListener {
                 to.corruptionChecker().tell(new CorruptionChecker.Requested(peer, in.getHashRequest()));
             case HASH_MISMATCH -> to.corruptionChecker().tell(new CorruptionChecker.Outvoted());
             case RECORD_REQUEST -> to.repairer().tell(new StoreRepairer.Requested(message));
-            case STATUS_REQUEST, REPORT_REQUEST, FORWARDED_REVISIONS_REQUEST ->
-                to.requests().queries().onRequest(message);
-            case STATUS_RESPONSE, REPORT_RESPONSE, HASH_RESPONSE, RECORD_RESPONSE, FORWARDED_REVISIONS_RESPONSE ->
+            case STATUS_REQUEST, REPORT_REQUEST -> to.requests().queries().onRequest(message);
+            case STATUS_RESPONSE, REPORT_RESPONSE, HASH_RESPONSE, RECORD_RESPONSE ->
                 to.requests().queries().onResponse(message);
             default -> throw new IllegalArgumentException("no actor handles " + in.getBodyCase());
         }

@@ -166,6 +166,7 @@ public enum EtcdError {
     STANDBY_FAILED(183, 9, "actd: the standby cannot do that"),
     NOT_A_STANDBY(184, 9, "actd: this cluster is not a standby"),
     STANDBY_CANNOT_FORWARD(185, 14, "actd: this standby cannot forward the request to its source"),
+    FENCED(186, 14, "actd: a standby has fenced this cluster, and may have newer data"),
 
     // watch cancel reasons
     WATCH_RANGE_EMPTY(66, 3, "mvcc: watcher range is empty"),

@@ -336,6 +336,11 @@ public final class Call implements Requester {
         return caller;
     }
 
+    /** Returns the credentials that the client has sent, also in a nested call that runs without them. */
+    public Caller.Credentials clientCredentials() {
+        return root.caller.credentials();
+    }
+
     /** Returns whose share the call uses. */
     public Client client() {
         var known = root.client;
@@ -363,15 +368,6 @@ public final class Call implements Requester {
         checked = checkPermissions(operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode);
         permissions = checked;
         return checked;
-    }
-
-    /**
-     * Checks all permissions of the operation, including those that {@link #permissions} leaves to the applier.
-     *
-     * @throws RequestException if the caller's token is invalid, or a permission is missing
-     */
-    public void authorizeCompletely() {
-        checkPermissions(AuthChecks.Mode.FULL);
     }
 
     /** Authorizes the operation in the current state, and returns the permissions. */
@@ -546,7 +542,8 @@ public final class Call implements Requester {
         return times;
     }
 
-    boolean isNested() {
+    /** Returns whether another operation has started this one, and not the client. */
+    public boolean isNested() {
         return root != this;
     }
 

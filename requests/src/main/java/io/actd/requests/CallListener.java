@@ -34,6 +34,18 @@ public interface CallListener {
     }
 
     /**
+     * Extends the wait of an operation for the member's current state, after which its permissions are checked. A
+     * linearizable operation waits, and so does a write that the state before has denied. It is also called for nested
+     * operations. Only the first listener that returns a stage counts.
+     *
+     * @param method of the client's call
+     * @return null if the member's own log is all that the operation needs, or a stage for which it must wait
+     */
+    default @Nullable CompletionStage<?> catchUp(RpcMethod<?> method, Call call) {
+        return null;
+    }
+
+    /**
      * Delays an operation that is valid and authorized, or serves it in place of this member. It is also called for
      * each nested operation of a client's call. Only the first listener that returns a stage counts.
      *

@@ -210,7 +210,7 @@ final class CallSteps {
      */
     private void catchUp(Consistency consistency) {
         if (call.isNested() && !opensStream) {
-            awaitReadIndex(consistency, this::authorizeNow);
+            awaitReadIndex(consistency, this::awaitListeners);
             return;
         }
         var failover = call.processor().failover;
@@ -218,11 +218,18 @@ final class CallSteps {
         ReadIndexWait.start(
                 call,
                 consistency,
-                () -> run(failover.remove(call) ? this::authorizeNow : call::releaseRequest),
+                () -> run(failover.remove(call) ? this::awaitListeners : call::releaseRequest),
                 failure -> {
                     failover.remove(call);
                     completeExceptionally(failure);
                 });
+    }
+
+    /** The state of a standby is current only when it also has the changes of its source. */
+    private void awaitListeners() {
+        var wait = call.observers().catchUp(call);
+        if (wait == null) authorizeNow();
+        else after(wait, done -> authorizeNow());
     }
 
     private void authorizeNow() {

@@ -105,7 +105,14 @@ public record Caller(
     public sealed interface Credentials {
         /** What a client has sent with one call. */
         final class Presented implements Credentials {
+            /** Is in no token that a member issues. */
+            private static final char SEPARATOR = '~';
+
             public final @Nullable String token;
+
+            /** What {@link #attach} has added to the token; null for nothing. This member does not verify it. */
+            public final @Nullable String attachment;
+
             final Supplier<@Nullable String> commonName;
 
             /**
@@ -121,8 +128,15 @@ public record Caller(
              * @param commonName supplies the name in the client's certificate, or null if none counts (spec A-20)
              */
             public Presented(@Nullable String token, Supplier<@Nullable String> commonName) {
-                this.token = token;
+                int end = token == null ? -1 : token.indexOf(SEPARATOR);
+                this.token = token == null || end < 0 ? token : token.substring(0, end);
+                this.attachment = token == null || end < 0 ? null : token.substring(end + 1);
                 this.commonName = commonName;
+            }
+
+            /** Returns a token that identifies the same user, and with which its client also sends this text. */
+            public static String attach(String token, String attachment) {
+                return token + SEPARATOR + attachment;
             }
         }
 

@@ -66,6 +66,17 @@ public final class Observers {
         }
     }
 
+    /** Returns the first stage of a {@link CallListener#catchUp}, or null if there is none. */
+    @Nullable
+    CompletionStage<?> catchUp(Call call) {
+        if (method == null) return null;
+        for (var listener : call.processor().listeners) {
+            var wait = listener.catchUp(method, call);
+            if (wait != null) return wait;
+        }
+        return null;
+    }
+
     /** Returns the first stage of a {@link CallListener#intercept}, or null if there is none. */
     @Nullable
     CompletionStage<Optional<Message>> intercept(Call call) {

@@ -1,5 +1,6 @@
 package io.actd.statemachine;
 
+import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.revision.WriteListener;
@@ -8,6 +9,7 @@ import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.State;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,14 @@ public interface StateExtension {
     default @Nullable NamedBucket bucket() {
         return null;
     }
+
+    /**
+     * Chooses the records that a restore keeps in a {@link #bucket} of {@link NamedBucket.Content#MEMBERSHIP}, which it
+     * otherwise empties. Blocking I/O.
+     *
+     * @param kept takes the key and the value of each
+     */
+    default void restoreMembership(Backend backup, BiConsumer<byte[], byte[]> kept) {}
 
     /**
      * Loads the table when a store is opened or received from the leader. {@link State#table} then finds it by its

@@ -97,10 +97,6 @@ public final class PeerQueries {
             case STATUS_RESPONSE -> List.of(in.getStatusResponse().getId());
             case REPORT_REQUEST -> List.of(in.getReportRequest().getId());
             case REPORT_RESPONSE -> List.of(in.getReportResponse().getId());
-            case FORWARDED_REVISIONS_REQUEST ->
-                List.of(in.getForwardedRevisionsRequest().getId());
-            case FORWARDED_REVISIONS_RESPONSE ->
-                List.of(in.getForwardedRevisionsResponse().getId());
             case RECORD_REQUEST -> List.of(in.getRecordRequest().getId());
             case RECORD_RESPONSE -> List.of(in.getRecordResponse().getId());
             case HASH_REQUEST ->

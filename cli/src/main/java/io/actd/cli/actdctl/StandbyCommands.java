@@ -46,7 +46,11 @@ final class StandbyCommands extends CommandGroup {
             var phase = state.getPhase().name().toLowerCase(Locale.ROOT);
             var problem = state.getProblem().isEmpty() ? status.getSourceError() : state.getProblem();
             boolean promoted = state.getPromotedRevision() > 0;
-            if (!promoted && (state.getPhase() != Phase.FOLLOWING || !problem.isEmpty() || state.getUsersOutdated())) {
+            if (!promoted
+                    && (state.getPhase() != Phase.FOLLOWING
+                            || !problem.isEmpty()
+                            || state.getUsersOutdated()
+                            || status.getExposed())) {
                 exitStatus = CommandException.ERROR;
             }
             if (format().equals("json")) {
@@ -113,7 +117,7 @@ final class StandbyCommands extends CommandGroup {
             description = {
                 "Takes over from the source without losing a write.",
                 "",
-                "It refuses while the standby lags, or other clients use the source. Otherwise it compares the hashes, fences the source with the alarm CORRUPT, copies the last changes, and opens for writes. If that fails, the standby lifts the fence by itself."
+                "It refuses while the standby lags, or other clients may use the source. Otherwise it compares the hashes, fences the source with the alarm CORRUPT, copies the last changes, and opens for writes. If that fails, the standby lifts the fence by itself."
             })
     static final class Promote extends Change {
         @Option(names = "--force", description = "takes over from a source that is lost, with its last writes")
@@ -121,7 +125,7 @@ final class StandbyCommands extends CommandGroup {
 
         @Option(
                 names = "--ignore-clients",
-                description = "takes over although other clients write to the source or watch it")
+                description = "takes over although other clients use the source, or although that cannot be checked")
         boolean ignoreClients;
 
         @Option(names = "--bump-revision", description = "what --force adds to the revision (default 1000000000)")

@@ -1,5 +1,6 @@
 package io.actd.cli.actdutl;
 
+import io.actd.node.extension.Extensions;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.identity.Incarnation;
@@ -15,6 +16,7 @@ import io.actd.statemachine.kv.RevisionJump;
 import io.actd.statemachine.restore.StoreBuilder;
 import io.actd.statemachine.restore.WalTail;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +68,13 @@ record NewMember(InitialMembers initialMembers, OptionalLong bumpRevision) {
 
     /** Also overwrites the applied index, its term and the Raft configuration. */
     private void replaceMembers(StoreBuilder store) {
+        var kept = new ArrayList<Runnable>();
+        for (var extension : Extensions.state()) {
+            var named = extension.bucket();
+            if (named == null) continue;
+            extension.restoreMembership(
+                    store.flush(), (key, value) -> kept.add(() -> store.put(named.bucket(), key, value)));
+        }
         var bootstrapped = initialMembers.store();
         for (var named : StoreFile.BUCKETS) {
             var bucket = named.bucket();
@@ -74,6 +83,7 @@ record NewMember(InitialMembers initialMembers, OptionalLong bumpRevision) {
                 bootstrapped.forEach(bucket, (key, value) -> store.put(bucket, key, value));
             }
         }
+        kept.forEach(Runnable::run);
     }
 
     /**

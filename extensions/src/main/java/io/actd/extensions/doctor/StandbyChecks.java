@@ -2,11 +2,15 @@ package io.actd.extensions.doctor;
 
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyStatus;
+import io.actd.protocol.extension.StandbyStatus.SourceFailure;
 import java.time.Duration;
 
 /** The checks of a cluster that is the standby of another one. */
 record StandbyChecks(StandbyStatus status, long unixMillis, Findings found) {
     private static final Duration MAX_LAG = Duration.ofSeconds(30);
+
+    /** A forwarded write waits this long for the standby to catch up. */
+    private static final Duration MAX_FORWARDING_LAG = Duration.ofSeconds(10);
 
     void run() {
         var state = status.getState();
@@ -14,8 +18,7 @@ record StandbyChecks(StandbyStatus status, long unixMillis, Findings found) {
             found.add("standby-users-outdated", "The standby cannot copy the users of its source, and serves no data")
                     .setCritical(true)
                     .setEvidence(evidence(lag()))
-                    .setAdvice(
-                            "If the source rejects the standby, write the current password to --standby-password-file on each member. If the source has just enabled authentication, restart them with that flag and --standby-user.");
+                    .setAdvice(advice());
             if (state.getPhase() == StandbyState.Phase.FOLLOWING) return;
         }
         switch (state.getPhase()) {
@@ -24,14 +27,7 @@ record StandbyChecks(StandbyStatus status, long unixMillis, Findings found) {
                         .setEvidence(evidence(state.getProgress()))
                         .setAdvice(
                                 "It serves no data until the copy is complete. If the source was replaced meanwhile, seed it again.");
-            case FOLLOWING -> {
-                if (status.getLagMillis() < MAX_LAG.toMillis()
-                        && state.getProblem().isEmpty()) return;
-                found.add("standby-behind", "The standby is behind its source")
-                        .setEvidence(evidence(lag()))
-                        .setAdvice(
-                                "It catches up by itself once the cause is gone, unless the source compacts the missing revisions first.");
-            }
+            case FOLLOWING -> checkFollowing();
             case STOPPED ->
                 found.add("standby-stopped", "The standby has stopped following its source")
                         .setCritical(true)
@@ -52,6 +48,39 @@ record StandbyChecks(StandbyStatus status, long unixMillis, Findings found) {
                         .addCommands("actdctl standby finish");
             case NONE, FINISHED, UNRECOGNIZED -> {}
         }
+    }
+
+    private void checkFollowing() {
+        if (status.getExposed()) {
+            found.add("standby-exposed", "The standby serves no data, because its ports are open to anybody")
+                    .setCritical(true)
+                    .setEvidence(evidence("It has no authentication, and may require client certificates."))
+                    .setAdvice(
+                            "Require client certificates on the standby too, or enable authentication on the source.");
+        } else if (status.getForwardsWrites()
+                && (status.getSourceFailure() != SourceFailure.NONE
+                        || status.getLagMillis() >= MAX_FORWARDING_LAG.toMillis())) {
+            found.add("standby-cannot-forward", "Writes and linearizable reads on the standby fail")
+                    .setCritical(true)
+                    .setEvidence(evidence(lag()))
+                    .setAdvice(advice());
+        } else if (status.getLagMillis() >= MAX_LAG.toMillis()
+                || !status.getState().getProblem().isEmpty()) {
+            found.add("standby-behind", "The standby is behind its source")
+                    .setEvidence(evidence(lag()))
+                    .setAdvice(advice());
+        }
+    }
+
+    private String advice() {
+        return switch (status.getSourceFailure()) {
+            case REJECTED ->
+                "The source works, but rejects the standby. Renew the files of --standby-cert and --standby-key, or write the current password to --standby-password-file, on each member. If the source has just enabled authentication, restart the members with --standby-user and that file.";
+            case UNREACHABLE ->
+                "Check that the source runs, and the network to it. If it is lost for good, run \"actdctl standby promote --force\".";
+            case NONE, UNKNOWN, UNRECOGNIZED ->
+                "It catches up by itself once the cause is gone, unless the source compacts the missing revisions first.";
+        };
     }
 
     private String lag() {

@@ -1,5 +1,6 @@
 package io.actd.extensions.standby;
 
+import io.actd.extensions.standby.source.Sender;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
@@ -8,6 +9,7 @@ import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.MaintenanceGrpc;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +23,31 @@ record Fence(Attempt attempt) {
     private static final Logger log = LoggerFactory.getLogger(Fence.class);
     private static final long EPOCH_MASK = (1 << 20) - 1;
 
+    /** The upper 16 bits of a fence ID, by which a source that is actd tells a fence from other alarms. */
+    private static final long MARK = 0xfe7c;
+
+    private static final int MARK_SHIFT = 48;
+    private static final String NAME_PREFIX = "actd-standby-";
+
     /** Returns the ID that tells the fences of this standby from those of others. The first takeover records it. */
     static long idOf(LocalMember member) {
         long recorded = member.state().getFenceId();
-        return recorded != 0 ? recorded : member.api.disk().incarnation().id();
+        if (recorded != 0) return recorded;
+        return (MARK << MARK_SHIFT) | (member.api.disk().incarnation().id() >>> (Long.SIZE - MARK_SHIFT));
+    }
+
+    /** Returns whether the member ID of an alarm has the form of a fence. */
+    static boolean isFence(long alarmId) {
+        return alarmId >>> MARK_SHIFT == MARK;
+    }
+
+    /** Returns the {@link Sender#standby} of the standby that has this fence ID, or has raised this alarm. */
+    static String standbyName(long id) {
+        return NAME_PREFIX + Long.toHexString(id & ~EPOCH_MASK);
+    }
+
+    static boolean isStandbyName(@Nullable String name) {
+        return name != null && name.startsWith(NAME_PREFIX);
     }
 
     /** Raises the fence. Of two standbys that do so at once, at least one fails. */

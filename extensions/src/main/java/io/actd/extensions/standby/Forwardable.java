@@ -1,8 +1,6 @@
 package io.actd.extensions.standby;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
@@ -12,12 +10,10 @@ import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
-import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.extension.StandbyState;
-import io.actd.requests.Call;
 import io.actd.requests.lease.LeaseKeepAlive;
 import io.actd.requests.lease.LeaseQuery;
 import io.actd.statemachine.kv.Compact;
@@ -60,10 +56,8 @@ record Forwardable<Q extends Message, R extends Message>(MethodDescriptor<Q, R> 
         return !(request instanceof LeaseKeepAliveRequest || request instanceof LeaseTimeToLiveRequest);
     }
 
-    /** Also checks what the operation would check only when it is executed. */
-    void authorize(Call call) {
-        call.authorizeCompletely();
-        if (request instanceof LeaseKeepAliveRequest lease) call.permissions().requireLeaseWrite(lease.getID());
+    boolean isRenewal() {
+        return request instanceof LeaseKeepAliveRequest;
     }
 
     /** A compaction must not remove revisions that the standby still has to copy. */
@@ -71,9 +65,7 @@ record Forwardable<Q extends Message, R extends Message>(MethodDescriptor<Q, R> 
         return request instanceof CompactionRequest;
     }
 
-    /**
-     * Returns whether the call has put or deleted a key. The deletes of a lease look like its expiry, and do not count.
-     */
+    /** Returns whether the response shows that the call has put or deleted a key. */
     boolean createsRevision(Message response) {
         return switch (response) {
             case PutResponse put -> true;
@@ -88,11 +80,11 @@ record Forwardable<Q extends Message, R extends Message>(MethodDescriptor<Q, R> 
     }
 
     /**
-     * Copies the part of the result that no watch reports, or checks that the caller may see the response.
+     * Copies the part of the result that no watch reports.
      *
      * @param state at the time when the request was sent
      */
-    CompletionStage<?> afterResponse(LocalMember member, Call call, R response, StandbyState state) {
+    CompletionStage<?> afterResponse(LocalMember member, R response, StandbyState state) {
         var update = StandbyUpdate.newBuilder().setEpoch(state.getEpoch());
         var applied = member.api.state();
         if (response instanceof LeaseGrantResponse lease) {
@@ -107,9 +99,6 @@ record Forwardable<Q extends Message, R extends Message>(MethodDescriptor<Q, R> 
             update.setCompactRevision(compaction.getRevision());
             return copy(member, update, () -> member.store().compactedRevision() >= compaction.getRevision());
         }
-        if (response instanceof LeaseTimeToLiveResponse lease && lease.getKeysCount() > 0) {
-            return Stages.done().thenRunAsync(() -> requireRead(call, lease), call.executor(Operation.Work.CHUNK));
-        }
         return Stages.done();
     }
 
@@ -119,11 +108,5 @@ record Forwardable<Q extends Message, R extends Message>(MethodDescriptor<Q, R> 
                 .thenApply(applied -> true)
                 .exceptionallyCompose(failure -> member.conditions.await(SourceMember.TIMEOUT, isCopied))
                 .thenAccept(hasResult -> EtcdError.TIMEOUT.throwIf(!hasResult));
-    }
-
-    private static void requireRead(Call call, LeaseTimeToLiveResponse lease) {
-        var caller = call.permissions();
-        if (caller.isRoot()) return;
-        for (var key : lease.getKeysList()) caller.requireRead(KeyRange.of(key, ByteString.EMPTY));
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.extensions.standby;
 
 import com.google.protobuf.Message;
+import io.actd.extensions.standby.source.Sender;
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -18,11 +19,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * One operation of a client on its way to the source and back.
+ * One operation of a client on its way to the source and back. The source judges it as a call of that client's user.
  *
  * <p>The request is sent again only if it has certainly had no effect: it has not left this process, or the source has
- * refused it for the lack of a leader, for an expired token, or because of this standby's fence. During a takeover it
- * waits, and afterwards this member executes it.
+ * refused it for the lack of a leader, for the standby's expired token, or because of this standby's fence. During a
+ * takeover it waits, and afterwards this member executes it.
  */
 final class ForwardedCall<Q extends Message, R extends Message> {
     /** For how long a call waits until it can be sent, for the response, and for its result to be copied, each. */
@@ -72,20 +73,16 @@ final class ForwardedCall<Q extends Message, R extends Message> {
         }
         var to = member.source.preferredMember();
         return Stages.start(() -> prepare(to))
-                .handle((token, failure) -> failure == null ? send(to, token, state) : onUnprepared(to, failure))
+                .handle((sender, failure) -> failure == null ? send(to, sender, state) : onUnprepared(to, failure))
                 .thenCompose(Function.identity());
     }
 
-    /** Returns the token, once the state is recent enough for the permissions of the caller to be checked. */
-    private CompletionStage<String> prepare(SourceMember to) {
-        // A lease must not expire because the standby is busy. Like a read, its renewal relies on the last copy.
-        if (!operation.isCommand()) return to.token();
-        // Whether a user may use a lease depends on its keys.
-        boolean needsCurrentKeys = !call.permissions().isRoot()
-                || operation.needsCurrentRevision()
-                || member.sourceRevision.lag().compareTo(MAX_LAG) > 0;
+    /** A lease must not expire because the standby is busy, so its renewal waits for nothing. */
+    private CompletionStage<Sender> prepare(SourceMember to) {
+        boolean needsCurrentKeys = operation.needsCurrentRevision()
+                || (operation.isCommand() && member.sourceRevision.lag().compareTo(MAX_LAG) > 0);
         CompletionStage<?> keys = needsCurrentKeys ? member.sourceRevision.awaitCurrent() : Stages.done();
-        return member.sourceUsers.requireCurrent().thenCompose(current -> keys).thenCompose(current -> to.token());
+        return keys.thenCompose(current -> member.forwardedUsers.senderOf(call, to, !operation.isRenewal()));
     }
 
     private CompletionStage<Optional<Message>> onUnprepared(SourceMember to, Throwable failure) {
@@ -97,13 +94,12 @@ final class ForwardedCall<Q extends Message, R extends Message> {
         };
     }
 
-    private CompletionStage<Optional<Message>> send(SourceMember to, String token, StandbyState state) {
+    private CompletionStage<Optional<Message>> send(SourceMember to, Sender sender, StandbyState state) {
         if (member.state().getEpoch() != state.getEpoch() || call.isUnwanted()) return attempt();
-        operation.authorize(call);
         long knownRevision = member.copiedRevision();
-        // The response is needed even after the caller's deadline. It tells this write from those of the source's own
-        // clients, and lets a Lock call that was given up delete its key.
-        return to.send(operation.method(), operation.request(), token, TIMEOUT, this::mayReceive)
+        // The response is needed even after the caller's deadline, so that a Lock call that was given up can delete its
+        // key.
+        return to.send(operation.method(), operation.request(), sender, TIMEOUT, this::mayReceive)
                 .handle((response, failure) ->
                         failure == null ? onResponse(response, state, knownRevision) : onFailure(to, failure))
                 .thenCompose(Function.identity());
@@ -119,27 +115,31 @@ final class ForwardedCall<Q extends Message, R extends Message> {
         boolean isWrite = call.policy().idempotence() != Operation.Idempotence.READ_ONLY;
         if (lacksMemory) throw new RequestException(isWrite ? EtcdError.RESPONSE_DROPPED : EtcdError.TOO_MANY_REQUESTS);
         if (!(Stages.cause(cause) instanceof SourceException failure)) throw RpcException.of(cause);
-        if (failure.isTransient()) member.source.avoid(to);
+        if (failure.isTransient() || failure.progress() == SourceException.Progress.NOT_SENT) member.source.avoid(to);
         if (failure.progress() == SourceException.Progress.SENT) throw new RequestException(EtcdError.TIMEOUT);
         return onError(failure);
     }
 
     private CompletionStage<Optional<Message>> onError(SourceException failure) {
-        var error = new RpcException(new GrpcStatus(failure.code().value(), failure.text()));
+        var error = errorOf(failure);
         if (failure.is(EtcdError.NO_LEADER)) return retry(error);
-        // An error about the standby's own credentials would make the client doubt its own.
-        if (failure.progress() == SourceException.Progress.NOT_SENT
-                || failure.needsLogin()
-                || failure.isRejection()
-                || EtcdError.isRefusal(failure.text())) {
+        if (failure.progress() == SourceException.Progress.NOT_SENT || EtcdError.isRefusal(failure.text())) {
             return retry(unsent(StandbyException.reason(failure)));
         }
+        // Either the standby's own token has expired, or the source has just enabled authentication. The next attempt
+        // logs in again, or finds the caller's certificate among the copied users.
+        if (failure.needsLogin() && !ForwardedUsers.hasToken(call)) return retry(error);
         if (!failure.is(EtcdError.CORRUPT)) throw error;
         // This member may not know yet that its cluster has raised the fence.
         return member.catchUp().thenCompose(current -> {
             if (member.state().getFenceId() == 0) throw error;
             return member.state().getPhase() == Phase.FOLLOWING ? retry(error) : attempt();
         });
+    }
+
+    /** Returns the source's error for the client, with the same code and text. */
+    static RpcException errorOf(SourceException failure) {
+        return new RpcException(new GrpcStatus(failure.code().value(), failure.text()));
     }
 
     private CompletionStage<Optional<Message>> retry(RuntimeException ifTooLate) {
@@ -164,19 +164,15 @@ final class ForwardedCall<Q extends Message, R extends Message> {
         // The source may have been replaced or restored a moment ago.
         EtcdError.TIMEOUT.throwIf(
                 header.getClusterId() != state.getSourceClusterId() || (hasWritten && revision <= knownRevision));
-        if (hasWritten) member.forwardedRevisions.add(revision);
         if (!operation.isCommand()) {
-            return operation
-                    .afterResponse(member, call, response, state)
-                    .thenApply(done -> Optional.of(response.toBuilder()
-                            .setField(field, call.state().header())
-                            .build()));
+            return Stages.of(Optional.of(
+                    response.toBuilder().setField(field, call.state().header()).build()));
         }
         return member.conditions
                 .await(TIMEOUT, () -> member.revision() >= revision || member.acceptsWrites())
                 .thenCompose(isReached -> {
                     EtcdError.TIMEOUT.throwIf(member.copiedRevision() < revision);
-                    return operation.afterResponse(member, call, response, state);
+                    return operation.afterResponse(member, response, state);
                 })
                 .thenApply(done -> Optional.of(response.toBuilder()
                         .setField(field, member.api.header(revision))

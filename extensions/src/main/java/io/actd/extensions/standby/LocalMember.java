@@ -15,6 +15,7 @@ import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.protocol.extension.StandbyStatus;
 import io.actd.requests.maintenance.HealthRead;
+import io.actd.statemachine.auth.AuthState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,9 @@ final class LocalMember {
     final Conditions conditions;
     final SourceRevision sourceRevision;
     final SourceUsers sourceUsers;
-    final ForwardedRevisions forwardedRevisions = new ForwardedRevisions();
+    final ForwardedUsers forwardedUsers;
+    final PortGuard ports;
+    final StartChecks startChecks;
 
     LocalMember(OpenedMember opened, StandbySettings settings, Environment environment, SourceTransport transport) {
         this.opened = opened;
@@ -46,10 +49,15 @@ final class LocalMember {
         this.checks = new SourceChecks(opened.config(), environment);
         var executor = opened.system().executionContext();
         var blocking = opened.system().dispatchers().lookup(DISPATCHER);
-        this.source = SourceClient.of(transport, settings, environment.clock(), blocking, executor);
+        var login = new SourceLogin(
+                transport, settings, () -> Fence.standbyName(Fence.idOf(this)), environment.clock(), blocking);
+        this.source = SourceClient.of(transport, settings.endpoints(), login, executor);
         this.conditions = new Conditions(environment.clock(), executor);
         this.sourceRevision = new SourceRevision(this);
         this.sourceUsers = new SourceUsers(this);
+        this.forwardedUsers = new ForwardedUsers(this);
+        this.ports = new PortGuard(this);
+        this.startChecks = new StartChecks(this, source.completingOn(blocking));
     }
 
     StandbyState state() {
@@ -74,11 +82,25 @@ final class LocalMember {
                 StandbyTable.acceptsWrites(state.getPhase()) ? StandbyStatus.newBuilder() : sourceRevision.status();
         return Optional.of(status.setState(state)
                 .setForwardsWrites(settings.forwardsWrites())
+                .setExposed(StandbyTable.follows(state.getPhase()) && ports.isExposed())
                 .build());
     }
 
     boolean acceptsWrites() {
         return StandbyTable.acceptsWrites(visibleState().getPhase());
+    }
+
+    /**
+     * Checks that this member may copy the source, and has room for it.
+     *
+     * @param copiedBytes the size of what it has copied already, or will discard
+     */
+    CompletionStage<Void> beforeSeeding(SourceMember from, long copiedBytes) {
+        return ports.check(from).thenCompose(isProtected -> checks.beforeSeeding(from, copiedBytes));
+    }
+
+    AuthState auth() {
+        return api.state().auth();
     }
 
     MvccStore store() {

@@ -92,6 +92,7 @@ final class OperatorCommand {
     }
 
     private CompletionStage<Void> promote() {
+        StandbyException.throwIf(!member.acceptsWrites() && member.ports.isExposed(), PortGuard.REFUSAL);
         if (request.getForce() && !StandbyTable.acceptsWrites(phase())) return promoteWithoutSource();
         return awaitOutcome()
                 .thenCompose(settled -> {
@@ -146,13 +147,20 @@ final class OperatorCommand {
                 "other clients still use the source: " + String.join(", and ", report.activities())
                         + ". After a takeover they would read old data there, and two of them could hold the same lock."
                         + " Move them to this cluster first, or add --ignore-clients");
-        notes.add(
-                report.activities().isEmpty()
-                        ? "No other client of the source was seen."
-                        : "Other clients still use the source: " + String.join(", and ", report.activities())
-                                + ". Move them here at once.");
-        if (!report.unseen().isEmpty()) {
-            notes.add("Watches and keep-alives could not be counted on " + report.unseen() + ".");
+        var doubts = String.join(", and ", report.doubts());
+        StandbyException.throwIf(
+                !doubts.isEmpty() && !request.getIgnoreClients(),
+                "it cannot tell whether other clients still use the source: " + doubts
+                        + ". Correct that, or make sure that none does and add --ignore-clients");
+        if (!report.activities().isEmpty()) {
+            notes.add("Other clients still use the source: " + String.join(", and ", report.activities())
+                    + ". Move them here at once.");
+        } else if (doubts.isEmpty()) {
+            notes.add("No other client of the source was seen.");
+        }
+        if (!doubts.isEmpty()) notes.add("Clients of the source may have been overlooked: " + doubts + ".");
+        if (!report.unreachable().isEmpty()) {
+            notes.add("These members of the source are unreachable: " + report.unreachable());
         }
     }
 
@@ -206,11 +214,8 @@ final class OperatorCommand {
 
     private CompletionStage<Void> promoteWithoutSource() {
         requireMayEnter(Phase.FINISHED);
-        return sourceServesClients().thenCompose(serves -> {
-            StandbyException.throwIf(
-                    serves,
-                    "the source works, so both sides would accept writes: stop the source first"
-                            + (phase() == Phase.STOPPED ? "" : ", or take over without --force"));
+        return findSignOfLife().thenCompose(sign -> {
+            sign.ifPresent(this::checkSignOfLife);
             var status = member.status().orElseThrow();
             long bump = request.getBumpRevision() == 0 ? DEFAULT_BUMP : request.getBumpRevision();
             StandbyException.throwIf(
@@ -245,24 +250,23 @@ final class OperatorCommand {
         if (!request.getDryRun()) notes.add("This cluster accepts writes.");
     }
 
-    /** A source that rejects the standby, or that this member cannot ask, may still serve other clients. */
-    private CompletionStage<Boolean> sourceServesClients() {
-        return attempt.source
-                .onAnyMember(SourceMember::header)
-                .thenApply(header -> true)
-                .exceptionallyCompose(failure -> {
-                    if (SourceChecks.isUnavailable(failure)) return Stages.of(false);
-                    return firstOpenAddress().thenApply(Optional::isPresent);
-                });
+    /** It uses the addresses in the state, because this member may run without the flags. */
+    private CompletionStage<Optional<SignOfLife>> findSignOfLife() {
+        var addresses =
+                Splitter.on(',').splitToStream(proposer.state.getSource()).map(URI::create);
+        return SignOfLife.find(attempt.source, addresses.toList());
     }
 
-    /** Returns a URL of the source at which anything accepts connections. */
-    private CompletionStage<Optional<String>> firstOpenAddress() {
-        var urls = Splitter.on(',').splitToList(proposer.state.getSource());
-        var checks = urls.stream()
-                .map(url -> attempt.await(attempt.source.transport().acceptsConnections(URI.create(url))));
-        return Stages.all(checks.toList())
-                .thenApply(open -> open.contains(true) ? Optional.of(urls.get(open.indexOf(true))) : Optional.empty());
+    private void checkSignOfLife(SignOfLife sign) {
+        StandbyException.throwIf(
+                sign.isCertain(),
+                "the source works at " + sign.url() + ", so both sides would accept writes: stop the source first"
+                        + (phase() == Phase.STOPPED ? "" : ", or take over without --force"));
+        var doubt = sign.url() + " may still serve clients (" + sign.evidence() + ")";
+        StandbyException.throwIf(
+                !request.getIgnoreClients(),
+                doubt + ": stop what listens there, or add --ignore-clients if no client can ever use it again");
+        notes.add(doubt + ".");
     }
 
     private CompletionStage<Void> finish() {
@@ -279,10 +283,10 @@ final class OperatorCommand {
     }
 
     private CompletionStage<Void> requireSourceIsDown() {
-        return firstOpenAddress().thenAccept(open -> {
-            if (open.isEmpty()) return;
+        return findSignOfLife().thenAccept(sign -> {
+            if (sign.isEmpty()) return;
             throw new StandbyException(
-                    open.get()
+                    sign.get().url()
                             + " still accepts connections, so a client may hold a lock there: stop the source, or add --force if no client can reach it");
         });
     }
@@ -294,8 +298,8 @@ final class OperatorCommand {
                         !status.getReachable(),
                         "all its members must run, but " + status.getMember().getName() + " does not respond")))
                 // The data is discarded only if the source can replace it.
-                .thenCompose(done -> attempt.source.onAnyMember(from -> member.checks
-                        .beforeSeeding(from, member.store().space().sizeBytes())
+                .thenCompose(done -> attempt.source.onAnyMember(from -> member.beforeSeeding(
+                                from, member.store().space().sizeBytes())
                         .thenCompose(fits -> from.header())))
                 .thenCompose(header -> {
                     notes.add("The members discard their data at revision " + member.revision()

@@ -1,43 +1,57 @@
 package io.actd.extensions.standby;
 
-import com.google.common.base.Ascii;
-import com.google.common.primitives.Doubles;
-import com.google.protobuf.TextFormat;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.mvcc.revision.KeyValueDecoder;
-import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.extensions.standby.source.SourceException;
+import io.actd.protocol.api.ClusterGrpc;
+import io.actd.protocol.api.MemberListRequest;
+import io.actd.protocol.extension.StandbyStatus.SourceFailure;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Observes for a few seconds whether the source has other clients than this standby. Their writes are the revisions
- * that no member has forwarded, and the source's metrics count their streams. Reads cannot be seen.
+ * Observes for a few seconds whether the source has other clients than this standby. Its metrics count the open
+ * streams, and all calls by the API version that they name. The standby sends its own name there, also with what it
+ * forwards.
  */
 final class OtherClients {
     /**
      * What was seen.
      *
      * @param activities one clause for each kind of use
-     * @param unseen the members of the source whose metrics could not be read
+     * @param doubts one clause for each reason why a client may have been overlooked
+     * @param unreachable the addresses at which nothing listens
      */
-    record Report(List<String> activities, Set<URI> unseen) {}
+    record Report(List<String> activities, Set<String> doubts, List<URI> unreachable) {}
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final int MAX_REVISIONS = ForwardedRevisions.CAPACITY / 4;
+    private static final int INTERVALS = 3;
 
+    private static final String CALLS = "etcd_server_client_requests_total{";
     private static final String WATCH_STREAMS = "etcd_debugging_mvcc_watch_stream_total ";
     private static final String STARTED_CALLS = "grpc_server_started_total{";
     private static final String ENDED_CALLS = "grpc_server_handled_total{";
     private static final String KEEP_ALIVE = "grpc_method=\"LeaseKeepAlive\"";
 
     private final Attempt attempt;
-    private final LocalMember member;
-    private final Set<URI> unseen = new LinkedHashSet<>();
+    private final String ownLabel;
+    private final List<SourceMember> observed = new ArrayList<>();
+    private final Set<Long> observedIds = new HashSet<>();
+    private final List<URI> unreachable = new ArrayList<>();
+    private final Set<String> doubts = new LinkedHashSet<>();
+
+    /** The last reading of each member's counter. */
+    private final Map<URI, Long> counted = new HashMap<>();
+
+    private int samples;
+    private long calls;
 
     // The least of all samples, because the standby's own streams come and go.
     private long watchStreams = Long.MAX_VALUE;
@@ -45,80 +59,82 @@ final class OtherClients {
 
     OtherClients(Attempt attempt) {
         this.attempt = attempt;
-        this.member = attempt.member;
+        this.ownLabel = '"' + Fence.standbyName(Fence.idOf(attempt.member)) + '"';
     }
 
     CompletionStage<Report> observe() {
-        long first = member.revision();
-        return sampleAndPause().thenCompose(done -> sampleAndPause()).thenCompose(done -> {
-            long last = member.revision();
-            long after = Math.max(first, last - MAX_REVISIONS);
-            // The pause lets the responses to the last forwarded writes arrive.
-            return sampleAndPause()
-                    .thenCompose(paused -> attempt.await(member.forwardedRevisions.collect(member.api, after)))
-                    .thenApply(forwarded -> report(after, last, forwarded));
+        return Stages.all(attempt.source.members().stream().map(this::identify).toList())
+                .thenCompose(identified -> findUnnamedMembers())
+                .thenCompose(listed -> attempt.repeat(() -> sample().thenCompose(sampled ->
+                        samples++ < INTERVALS ? attempt.sleep(INTERVAL).thenApply(slept -> true) : Stages.of(false))))
+                .thenApply(done -> report());
+    }
+
+    private CompletionStage<Void> identify(SourceMember member) {
+        var identified = member.status().thenAccept(status -> {
+            if (observedIds.add(status.getHeader().getMemberId())) observed.add(member);
+        });
+        return Stages.recover(identified, SourceException.class, failure -> {
+            if (failure.kind() == SourceFailure.UNREACHABLE) unreachable.add(member.url());
+            else doubts.add(member.url() + " does not report its status: " + failure.text());
+            return Stages.done();
         });
     }
 
-    private CompletionStage<?> sampleAndPause() {
-        var pause = attempt.sleep(INTERVAL);
-        return Stages.all(attempt.source.members().stream().map(this::metrics).toList())
-                .thenCompose(pages -> {
-                    var lines = pages.stream().flatMap(List::stream).toList();
-                    watchStreams = Math.min(watchStreams, sum(lines, WATCH_STREAMS));
-                    keepAliveStreams = Math.min(keepAliveStreams, sum(lines, STARTED_CALLS) - sum(lines, ENDED_CALLS));
-                    return pause;
+    private CompletionStage<Void> findUnnamedMembers() {
+        return attempt.source
+                .onAnyMember(
+                        from -> from.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()))
+                .thenAccept(list -> {
+                    long started = list.getMembersList().stream()
+                            .filter(each -> !each.getName().isEmpty())
+                            .count();
+                    int named = observedIds.size() + unreachable.size() + doubts.size();
+                    if (named < started) {
+                        doubts.add("--standby-of names only " + named + " of its " + started + " members");
+                    }
                 });
     }
 
-    private CompletionStage<List<String>> metrics(SourceMember of) {
-        var page =
-                of.transport().metrics(of.url(), line -> line.startsWith(WATCH_STREAMS) || line.contains(KEEP_ALIVE));
-        return attempt.await(page).exceptionally(failure -> List.of()).thenApply(lines -> {
-            if (lines.isEmpty()) unseen.add(of.url());
-            return lines;
+    private CompletionStage<Void> sample() {
+        return Stages.all(observed.stream().map(this::countCalls).toList()).thenAccept(pages -> {
+            var lines = pages.stream().flatMap(List::stream).toList();
+            watchStreams = Math.min(watchStreams, SourceMember.sum(lines, WATCH_STREAMS));
+            keepAliveStreams = Math.min(
+                    keepAliveStreams, SourceMember.sum(lines, STARTED_CALLS) - SourceMember.sum(lines, ENDED_CALLS));
         });
     }
 
-    private static long sum(List<String> lines, String prefix) {
-        return lines.stream()
-                .filter(line -> line.startsWith(prefix))
-                .map(line -> Doubles.tryParse(line.substring(line.lastIndexOf(' ') + 1)))
-                .mapToLong(value -> value == null ? 0 : value.longValue())
-                .sum();
+    /** Adds the new calls of other clients, and returns the metrics of the member. */
+    private CompletionStage<List<String>> countCalls(SourceMember of) {
+        var page = of.metrics(
+                        line -> line.startsWith(CALLS) || line.startsWith(WATCH_STREAMS) || line.contains(KEEP_ALIVE))
+                .thenApply(lines -> {
+                    if (lines.stream().noneMatch(line -> line.contains(ownLabel))) {
+                        doubts.add("the metrics of " + of.url() + " do not count calls");
+                    }
+                    long total = SourceMember.sum(
+                            lines.stream()
+                                    .filter(line -> !line.contains(ownLabel))
+                                    .toList(),
+                            CALLS);
+                    long before = Objects.requireNonNullElse(counted.put(of.url(), total), total);
+                    if (total < before) doubts.add(of.url() + " has restarted");
+                    else calls += total - before;
+                    return lines;
+                });
+        return Stages.recover(page, SourceException.class, failure -> {
+            doubts.add("its metrics cannot be read: " + failure.text());
+            return Stages.of(List.of());
+        });
     }
 
-    private Report report(long afterRevision, long lastRevision, Set<Long> forwarded) {
+    private Report report() {
         var activities = new ArrayList<String>();
-        int writes = 0;
-        var example = "";
-        var jumps = member.store().jumps();
-        for (long revision = afterRevision + 1; revision <= lastRevision; revision = jumps.ceiling(revision + 1)) {
-            var key = forwarded.contains(revision) ? "" : keyWrittenAt(revision);
-            if (key.isEmpty()) continue;
-            writes++;
-            example = key;
-        }
-        if (writes > 0) activities.add("they have made " + writes + " writes just now, such as of \"" + example + "\"");
+        if (calls > 0) activities.add("they have made " + calls + " calls just now");
         long watches = watchStreams - 1; // one is the standby's
         if (watches > 0) activities.add("they have " + watches + " watch streams");
         if (keepAliveStreams > 0) activities.add("they have " + keepAliveStreams + " keep-alive streams");
-        return new Report(activities, unseen);
-    }
-
-    /** Returns the first key of a revision, as text. It is empty if the revision may be the expiry of a lease. */
-    private String keyWrittenAt(long revision) {
-        var store = member.store();
-        if (revision <= store.compactedRevision()) return "";
-        try (var records =
-                store.backend().scan(Bucket.KEY, RevisionKeys.start(revision), RevisionKeys.start(revision + 1))) {
-            if (!records.next()) return "";
-            var key = KeyValueDecoder.parse(records.value()).getKey();
-            if (RevisionKeys.isTombstone(records.key())) {
-                var deleted = store.getAt(key, revision - 1);
-                if (deleted == null || deleted.getLease() != 0) return "";
-            }
-            return Ascii.truncate(TextFormat.escapeBytes(key), 100, "...");
-        }
+        return new Report(activities, doubts, unreachable);
     }
 }

@@ -43,14 +43,13 @@ record Poller(Attempt attempt, SourceMember from, UpdateProposer proposer) {
     /**
      * Copies the users and roles if they have changed. Only a snapshot has the hashes of the passwords.
      *
-     * @param ifUnknown whether to copy them from etcd 3.4, which cannot tell whether they have changed
+     * @param ifUnknown whether to copy them from a source that cannot tell whether they have changed
      */
     CompletionStage<Void> copyUsers(boolean ifUnknown) {
-        return from.authStatus().thenCompose(status -> {
-            var own = member().api.state().auth();
-            boolean haveChanged = status.map(theirs ->
-                            theirs.getEnabled() != own.enabled() || theirs.getAuthRevision() != own.revision())
-                    .orElse(ifUnknown);
+        return from.authStatus(member().auth()).thenCompose(theirs -> {
+            var own = member().auth();
+            boolean haveChanged =
+                    theirs.getAuthRevision() == 0 ? ifUnknown || own.enabled() : !SourceUsers.isSame(own, theirs);
             if (!haveChanged) return Stages.done();
             return from.header(member())
                     .thenCompose(header -> SourceSnapshot.using(

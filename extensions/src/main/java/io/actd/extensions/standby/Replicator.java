@@ -106,7 +106,7 @@ final class Replicator {
         private boolean check() {
             proposer.hasRoom(); // throws if a proposal has failed
             var watch = currentWatch;
-            if (watch == null) return true;
+            if (watch == null || proposer.waitsForUsers()) return true;
             var limit = watch.hasEvents() ? MAX_SILENCE : MAX_FIRST_SILENCE;
             StandbyException.throwIf(
                     watch.silence().compareTo(limit) > 0
@@ -195,9 +195,9 @@ final class Replicator {
 
         private CompletionStage<Void> watchBacklog(HistoryCopy history, long missing) {
             long first = proposer.lastRevision();
-            return from.token().thenCompose(token -> {
+            return from.standby().thenCompose(sender -> {
                 var watches = LongStream.range(0, Math.min(MAX_WATCHES, missing / STRIDE))
-                        .mapToObj(i -> new SourceWatch(attempt, connection, token, first + i * STRIDE))
+                        .mapToObj(i -> new SourceWatch(attempt, connection, sender, first + i * STRIDE))
                         .toList();
                 watches.forEach(SourceWatch::cancelOnceServed);
                 return attempt.forEach(watches, watch -> readFirstResponse(watch, history));
@@ -219,9 +219,9 @@ final class Replicator {
         }
 
         private CompletionStage<Void> watchEndlessly(HistoryCopy history, long current) {
-            return from.token()
-                    .thenCompose(token -> attempt.using(
-                            new SourceWatch(attempt, connection, token, proposer.lastRevision()),
+            return from.standby()
+                    .thenCompose(sender -> attempt.using(
+                            new SourceWatch(attempt, connection, sender, proposer.lastRevision()),
                             watch -> attempt.repeat(() -> readResponses(watch, history, current))));
         }
 
@@ -253,6 +253,7 @@ final class Replicator {
                     return response;
                 }
             }
+            if (history.hasAdvanced()) onResumed(); // room may depend on users, which are copied only after this
             return null;
         }
 

@@ -53,8 +53,7 @@ final class Seeder {
                             header.getClusterId() == member.api.clusterId(),
                             "the source has the ID of this cluster: check --standby-of, or start with empty data"
                                     + " directories and another --initial-cluster-token");
-                    return member.checks
-                            .beforeSeeding(from, member.store().space().sizeInUseBytes())
+                    return member.beforeSeeding(from, member.store().space().sizeInUseBytes())
                             .thenApply(fits -> new Origin(from, header.getClusterId()));
                 }))
                 .thenCompose(this::copy)

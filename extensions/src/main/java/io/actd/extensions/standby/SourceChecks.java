@@ -1,14 +1,9 @@
 package io.actd.extensions.standby;
 
-import com.google.common.base.Throwables;
 import io.actd.actors.member.MemberConfig;
-import io.actd.extensions.standby.source.SourceException;
-import io.actd.extensions.standby.source.SourceTransport;
-import io.actd.grpc.client.Channels;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.persistence.wal.Wal;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.AuthGrpc;
@@ -16,54 +11,18 @@ import io.actd.protocol.api.AuthRoleListRequest;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.statemachine.StateView;
 import io.actd.statemachine.auth.AuthState;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks that this member may read the source, and has room for it. The methods throw
  * {@link StandbyException.TooLarge}.
  */
 record SourceChecks(MemberConfig config, Environment environment) {
-    private static final Logger log = LoggerFactory.getLogger(SourceChecks.class);
-
     /** The least heap that a key takes in the index. */
     private static final int KEY_BYTES = 25;
 
     /** What a stored key-value may have beyond the request that has put it. */
     private static final int RECORD_OVERHEAD_BYTES = 64;
-
-    /**
-     * Fails the start of a member without data. A source that does not respond only delays the seeding. Blocks until
-     * the source has responded.
-     */
-    void beforeFirstStart(StandbySettings settings, Supplier<SourceTransport> transport) {
-        if (Wal.exists(environment.disk(), config.walDir())) return;
-        try (var source = transport.get()) {
-            if (settings.endpoints().stream().anyMatch(Channels::usesTls)) {
-                settings.tls().context();
-            }
-            SourceClient.of(source, settings, environment.clock(), Runnable::run, Runnable::run)
-                    .onAnyMember(from -> from.header().thenCompose(header -> beforeSeeding(from, 0)))
-                    .toCompletableFuture()
-                    .join();
-        } catch (IOException | RuntimeException e) {
-            var reason = "cannot copy " + settings.source() + ": " + StandbyException.reason(e);
-            if (!isUnavailable(e)) throw new UncheckedIOException(reason, new IOException(reason));
-            log.warn("{}; waiting for the source", reason);
-        }
-    }
-
-    /** Returns whether a call has failed because the source is down, unreachable or without a leader. */
-    static boolean isUnavailable(Throwable failure) {
-        return Stages.cause(failure) instanceof SourceException call
-                && call.isTransient()
-                && Throwables.getCausalChain(call).stream().noneMatch(SSLException.class::isInstance);
-    }
 
     /** @param copiedBytes the size of what an earlier attempt has copied */
     CompletionStage<Void> beforeSeeding(SourceMember from, long copiedBytes) {

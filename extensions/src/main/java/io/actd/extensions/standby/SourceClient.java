@@ -2,14 +2,16 @@ package io.actd.extensions.standby;
 
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.extensions.standby.source.SourceTransport;
-import io.actd.persistence.environment.Clock;
+import io.actd.protocol.extension.StandbyStatus.SourceFailure;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses among the members of the source. Thread-safe.
@@ -19,11 +21,8 @@ import java.util.function.Function;
  */
 record SourceClient(
         SourceTransport transport, List<URI> endpoints, SourceLogin login, AtomicInteger preferred, Executor executor) {
-    /** @param blocking reads the file with the password */
-    static SourceClient of(
-            SourceTransport transport, StandbySettings settings, Clock clock, Executor blocking, Executor executor) {
-        var login = new SourceLogin(transport, settings, clock, blocking);
-        return new SourceClient(transport, settings.endpoints(), login, new AtomicInteger(), executor);
+    static SourceClient of(SourceTransport transport, List<URI> endpoints, SourceLogin login, Executor executor) {
+        return new SourceClient(transport, endpoints, login, new AtomicInteger(), executor);
     }
 
     SourceClient completingOn(Executor other) {
@@ -32,9 +31,11 @@ record SourceClient(
 
     List<SourceMember> members() {
         StandbyException.throwIf(endpoints.isEmpty(), "this member runs without --standby-of");
-        return endpoints.stream()
-                .map(url -> new SourceMember(transport, url, login, executor))
-                .toList();
+        return endpoints.stream().map(this::member).toList();
+    }
+
+    SourceMember member(URI url) {
+        return new SourceMember(transport, url, login, executor);
     }
 
     /** Returns the member that has worked so far. */
@@ -48,19 +49,26 @@ record SourceClient(
         preferred.compareAndSet(position, (position + 1) % endpoints.size());
     }
 
-    /** Runs calls that may be repeated. It tries each member, and the first twice, whose connection may have died. */
+    /**
+     * Runs calls that may be repeated. It tries each member, and the first twice, whose connection may have died. If
+     * all fail, a member that rejects the standby is reported, because it shows that the source still works.
+     */
     <T> CompletionStage<T> onAnyMember(Function<SourceMember, CompletionStage<T>> calls) {
-        return Stages.start(() -> tryFrom(preferred.get(), endpoints.size(), calls));
+        return Stages.start(() -> tryFrom(preferred.get(), endpoints.size(), null, calls));
     }
 
     private <T> CompletionStage<T> tryFrom(
-            int position, int retries, Function<SourceMember, CompletionStage<T>> calls) {
+            int position,
+            int retries,
+            @Nullable SourceException rejection,
+            Function<SourceMember, CompletionStage<T>> calls) {
         var member = members().get(position);
         return Stages.recover(calls.apply(member), SourceException.class, failure -> {
-            if (failure.isRejection()) throw failure;
+            if (failure.rejectsUser()) throw failure;
             avoid(member);
-            if (retries == 0) throw failure;
-            return tryFrom((position + 1) % endpoints.size(), retries - 1, calls);
+            var strongest = failure.kind() == SourceFailure.REJECTED ? failure : rejection;
+            if (retries == 0) throw Objects.requireNonNullElse(strongest, failure);
+            return tryFrom((position + 1) % endpoints.size(), retries - 1, strongest, calls);
         });
     }
 

@@ -1,7 +1,9 @@
 package io.actd.extensions.standby;
 
+import com.google.common.primitives.Doubles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.extensions.standby.source.Sender;
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.persistence.mvcc.revision.RevisionJumps;
@@ -9,6 +11,8 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthStatusRequest;
 import io.actd.protocol.api.AuthStatusResponse;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.AuthenticateResponse;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
@@ -19,14 +23,18 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
+import io.actd.statemachine.auth.AuthState;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status.Code;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The calls to one member of the source. Their stages fail with {@link SourceException}. Thread-safe.
@@ -43,6 +51,7 @@ record SourceMember(SourceTransport transport, URI url, SourceLogin login, Execu
     /** The timeout for a call that visits all keys or records. */
     static final Duration SCAN_TIMEOUT = Duration.ofMinutes(5);
 
+    private static final String AUTH_REVISION = "etcd_debugging_auth_revision ";
     private static final Duration ROLE_TIMEOUT = Duration.ofSeconds(1);
 
     /** In the order in which members are asked for heavy work. */
@@ -52,26 +61,34 @@ record SourceMember(SourceTransport transport, URI url, SourceLogin login, Execu
         UNKNOWN
     }
 
-    CompletionStage<String> token() {
-        return onExecutor(login.token(url));
+    /** Returns the sender for the standby's own calls, after a login if that is needed. */
+    CompletionStage<Sender> standby() {
+        return onExecutor(login.token(url)).thenApply(login::sender);
     }
 
-    /** Sends a request exactly once. See {@link SourceTransport.Options} for the parameters. */
+    /** Has the source execute a request at most once. See {@link SourceTransport.Options} for the parameters. */
     <Q extends Message, R> CompletionStage<R> send(
-            MethodDescriptor<Q, R> method, Q request, String token, Duration timeout, LongPredicate mayReceive) {
-        var response = transport.call(method, request, new SourceTransport.Options(url, token, timeout, mayReceive));
+            MethodDescriptor<Q, R> method, Q request, Sender sender, Duration timeout, LongPredicate mayReceive) {
+        var response = transport.call(method, request, new SourceTransport.Options(url, sender, timeout, mayReceive));
         return onExecutor(Stages.recover(response, SourceException.class, failure -> {
-            if (failure.needsLogin()) login.invalidate(token);
-            throw failure;
+            if (failure.needsLogin()) login.invalidate(sender.token());
+            var other = login.insteadOf(sender)
+                    .filter(any -> failure.is(EtcdError.INVALID_AUTH_TOKEN))
+                    .orElseThrow(() -> failure);
+            return send(method, request, other, timeout, mayReceive);
         }));
     }
 
-    /** Sends a request, and once more with a new token if the first one has expired. */
+    private <Q extends Message, R> CompletionStage<R> send(MethodDescriptor<Q, R> method, Q request, Sender sender) {
+        return send(method, request, sender, TIMEOUT, bytes -> true);
+    }
+
+    /** Sends a request of the standby, and once more with a new token if the first one has expired. */
     <Q extends Message, R> CompletionStage<R> call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        var first = token().thenCompose(token -> send(method, request, token, timeout, bytes -> true));
+        var first = standby().thenCompose(sender -> send(method, request, sender, timeout, bytes -> true));
         return Stages.recover(first, SourceException.class, failure -> {
             if (!failure.needsLogin()) throw failure;
-            return token().thenCompose(token -> send(method, request, token, timeout, bytes -> true));
+            return standby().thenCompose(sender -> send(method, request, sender, timeout, bytes -> true));
         });
     }
 
@@ -93,9 +110,15 @@ record SourceMember(SourceTransport transport, URI url, SourceLogin login, Execu
      * it is another cluster, or has lost revisions.
      */
     CompletionStage<ResponseHeader> header(LocalMember standby) {
+        var history = sameHistoryAs(standby);
+        return header().thenApply(history);
+    }
+
+    /** Returns the check of {@link #header(LocalMember)}, for the response to a linearizable call that begins later. */
+    UnaryOperator<ResponseHeader> sameHistoryAs(LocalMember standby) {
         long copied = standby.copiedRevision();
         long clusterId = standby.state().getSourceClusterId();
-        return header().thenApply(header -> {
+        return header -> {
             if (clusterId != 0 && header.getClusterId() != clusterId) {
                 throw new StandbyException.Diverged("the source was replaced: %s belongs to cluster %x instead of %x"
                         .formatted(url, header.getClusterId(), clusterId));
@@ -105,7 +128,51 @@ record SourceMember(SourceTransport transport, URI url, SourceLogin login, Execu
                         "its revision has gone back from " + copied + " to " + header.getRevision());
             }
             return header;
-        });
+        };
+    }
+
+    /** Like {@link #header()}, as a client without a user. The result is empty if authentication is enabled. */
+    CompletionStage<Optional<ResponseHeader>> headerAsStranger() {
+        var read = send(KVGrpc.getRangeMethod(), anyKey().build(), login.stranger());
+        return Stages.recover(
+                read.thenApply(found -> Optional.of(found.getHeader())), SourceException.class, failure -> {
+                    if (!failure.rejectsUser()) throw failure;
+                    return Stages.of(Optional.empty());
+                });
+    }
+
+    /** Makes a linearizable read that does not depend on the password's file. */
+    CompletionStage<RangeResponse> readWithoutLogin() {
+        return send(KVGrpc.getRangeMethod(), anyKey().build(), login.sender(""));
+    }
+
+    /** Makes a cheap call with the token of a client, and ignores the outcome. */
+    void useToken(String token) {
+        send(KVGrpc.getRangeMethod(), anyKey().setSerializable(true).build(), login.sender(token));
+    }
+
+    /** Returns a token for this user. */
+    CompletionStage<String> authenticate(AuthenticateRequest request) {
+        return send(AuthGrpc.getAuthenticateMethod(), request, login.sender(""))
+                .thenApply(AuthenticateResponse::getToken);
+    }
+
+    CompletionStage<Void> connectWithoutCertificate() {
+        return onExecutor(transport.connectWithoutCertificate(url));
+    }
+
+    /** Returns those lines of the page {@code /metrics} that the filter accepts. */
+    CompletionStage<List<String>> metrics(Predicate<String> filter) {
+        return onExecutor(transport.metrics(url, filter));
+    }
+
+    /** Adds up the values of the metrics whose lines begin like this. */
+    static long sum(List<String> metrics, String prefix) {
+        return metrics.stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> Doubles.tryParse(line.substring(line.lastIndexOf(' ') + 1)))
+                .mapToLong(value -> value == null ? 0 : value.longValue())
+                .sum();
     }
 
     private static RangeRequest.Builder anyKey() {
@@ -131,12 +198,43 @@ record SourceMember(SourceTransport transport, URI url, SourceLogin login, Execu
                 });
     }
 
-    /** Returns the revision of the users and roles. It is empty for etcd 3.4, which does not tell. */
-    CompletionStage<Optional<AuthStatusResponse>> authStatus() {
+    /**
+     * Returns whether authentication is enabled, and the revision of the users and roles. The call is linearizable.
+     * That revision is 0 if etcd 3.4 does not tell it, which is accepted only while authentication is off.
+     *
+     * @param own the standby's copy
+     */
+    CompletionStage<AuthStatusResponse> authStatus(AuthState own) {
         var status = call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-        return Stages.recover(status.thenApply(Optional::of), SourceException.class, failure -> {
+        return Stages.recover(status, SourceException.class, failure -> {
             if (failure.code() != Code.UNIMPLEMENTED) throw failure;
-            return Stages.of(Optional.empty());
+            return header().thenCompose(header -> authStatusOfEtcd34(header, own));
+        });
+    }
+
+    private CompletionStage<AuthStatusResponse> authStatusOfEtcd34(ResponseHeader header, AuthState own) {
+        return metrics(line -> line.startsWith(AUTH_REVISION)).thenCompose(lines -> {
+            long revision = sum(lines, AUTH_REVISION);
+            // Disabling raises the revision. Each failed login costs etcd a warning in its log.
+            var enabled = own.enabled() && own.revision() == revision ? Stages.of(true) : acceptsLogins();
+            return enabled.thenApply(isEnabled -> {
+                StandbyException.throwIf(
+                        isEnabled && revision == 0,
+                        "this release of etcd does not tell when its users change: upgrade the source");
+                return AuthStatusResponse.newBuilder()
+                        .setHeader(header)
+                        .setEnabled(isEnabled)
+                        .setAuthRevision(revision)
+                        .build();
+            });
+        });
+    }
+
+    private CompletionStage<Boolean> acceptsLogins() {
+        var accepted = authenticate(AuthenticateRequest.getDefaultInstance()).thenApply(token -> true);
+        return Stages.recover(accepted, SourceException.class, failure -> {
+            if (!failure.rejectsUser() && !failure.is(EtcdError.AUTH_NOT_ENABLED)) throw failure;
+            return Stages.of(failure.rejectsUser());
         });
     }
 

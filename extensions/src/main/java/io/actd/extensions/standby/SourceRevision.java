@@ -1,10 +1,12 @@
 package io.actd.extensions.standby;
 
+import io.actd.extensions.standby.source.SourceException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.protocol.extension.StandbyStatus;
+import io.actd.protocol.extension.StandbyStatus.SourceFailure;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,6 +15,9 @@ import java.util.concurrent.CompletionStage;
 /** Reads the source's revision, to measure this member's lag and to serve its linearizable reads. Thread-safe. */
 final class SourceRevision {
     private static final int MAX_SAMPLES = 4096;
+
+    /** The source is probed each second. */
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(3);
 
     /** The source had acknowledged no later revision at this time. */
     private record Sample(long nanos, long revision) {}
@@ -24,17 +29,20 @@ final class SourceRevision {
     private final Deque<Sample> unreached = new ArrayDeque<>();
     private long reachedNanos;
     private long newest;
+    private long respondedNanos;
     private String error = "";
+    private SourceFailure errorKind = SourceFailure.NONE;
 
     SourceRevision(LocalMember member) {
         this.member = member;
         this.reachedNanos = member.nanoTime();
-        if (!member.settings.isEnabled()) error = "this member runs without --standby-of";
+        this.respondedNanos = reachedNanos;
+        if (!member.settings.isEnabled()) onFailure(new StandbyException("this member runs without --standby-of"));
     }
 
     /**
-     * Completes once this member has all that the source has acknowledged by now, or its cluster accepts writes.
-     * Otherwise it fails with {@code STANDBY_BEHIND}.
+     * Completes once this member has all revisions and users that the source has acknowledged by now, or its cluster
+     * accepts writes. Otherwise it fails with {@code STANDBY_BEHIND}.
      */
     CompletionStage<?> awaitCurrent() {
         return isCurrent.get().thenAccept(isReached -> {
@@ -46,9 +54,17 @@ final class SourceRevision {
 
     private CompletionStage<Boolean> probeAndCatchUp() {
         if (member.state().getPhase() == Phase.STOPPED) return Stages.of(false);
-        return probe(member.source)
-                .thenCompose(revision -> member.conditions.await(
-                        SourceMember.TIMEOUT, () -> member.revision() >= revision || member.acceptsWrites()))
+        long nanos = member.nanoTime();
+        return member.sourceUsers
+                .read()
+                .thenCompose(reading -> {
+                    add(new Sample(nanos, reading.revision()), false);
+                    return member.conditions.await(
+                            SourceMember.TIMEOUT,
+                            () -> (member.revision() >= reading.revision()
+                                            && reading.areCopied().getAsBoolean())
+                                    || member.acceptsWrites());
+                })
                 .exceptionally(failure -> false);
     }
 
@@ -66,6 +82,8 @@ final class SourceRevision {
 
     private synchronized void add(Sample sample, boolean isStopped) {
         error = "";
+        errorKind = SourceFailure.NONE;
+        respondedNanos = member.nanoTime();
         newest = sample.revision();
         if (isStopped) return;
         dropReached();
@@ -75,6 +93,12 @@ final class SourceRevision {
 
     private synchronized void onFailure(Throwable failure) {
         error = StandbyException.reason(failure);
+        errorKind = Stages.cause(failure) instanceof SourceException call ? call.kind() : SourceFailure.UNKNOWN;
+    }
+
+    /** Returns whether the source has responded a moment ago, so that a call to it will probably not time out. */
+    synchronized boolean isResponding() {
+        return member.since(respondedNanos).compareTo(MAX_SILENCE) < 0;
     }
 
     private void dropReached() {
@@ -99,6 +123,7 @@ final class SourceRevision {
                 .setSourceRevision(newest)
                 .setLagRevisions(Math.max(0, newest - member.revision()))
                 .setLagMillis(lag().toMillis())
-                .setSourceError(error);
+                .setSourceError(error)
+                .setSourceFailure(errorKind);
     }
 }

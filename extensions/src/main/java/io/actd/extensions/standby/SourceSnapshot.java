@@ -3,6 +3,7 @@ package io.actd.extensions.standby;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.standby.source.Sender;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.bbolt.BoltFile;
@@ -64,15 +65,16 @@ final class SourceSnapshot implements Closeable {
             SourceMember from,
             Consumer<String> progress,
             Function<SourceSnapshot, CompletionStage<T>> body) {
-        return from.token()
-                .thenCompose(token -> attempt.using(
+        return from.standby()
+                .thenCompose(sender -> attempt.using(
                         UncheckedIo.get(() -> new SourceSnapshot(attempt.member, progress)),
-                        snapshot -> snapshot.download(attempt, from, token).thenCompose(done -> body.apply(snapshot))));
+                        snapshot ->
+                                snapshot.download(attempt, from, sender).thenCompose(done -> body.apply(snapshot))));
     }
 
-    private CompletionStage<Void> download(Attempt attempt, SourceMember from, String token) {
+    private CompletionStage<Void> download(Attempt attempt, SourceMember from, Sender sender) {
         return attempt.using(from.transport().connect(from.url()), connection -> {
-            var stream = connection.open(MaintenanceGrpc.getSnapshotMethod(), token);
+            var stream = connection.open(MaintenanceGrpc.getSnapshotMethod(), sender);
             var reader = new ResponseReader(attempt, stream, new ResponseDecoder(0, length -> {}));
             reader.send(SnapshotRequest.getDefaultInstance(), true);
             var received = attempt.repeat(() -> {

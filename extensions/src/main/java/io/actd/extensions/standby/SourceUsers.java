@@ -1,57 +1,78 @@
 package io.actd.extensions.standby;
 
-import io.actd.extensions.standby.source.SourceException;
-import io.actd.protocol.EtcdError;
-import io.actd.protocol.RequestException;
-import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthStatusResponse;
-import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.statemachine.auth.AuthState;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
-/**
- * Confirms that this member has the source's current users and roles. A forwarded call carries the credentials of the
- * standby, so only this member can check the caller's permissions, and it must not do so with an old copy. Thread-safe.
- */
+/** Finds out whether this member has the source's current users and roles. Thread-safe. */
 final class SourceUsers {
+    /**
+     * What the source has said at one moment.
+     *
+     * @param areCopied whether this member has the users of that moment, or later ones
+     */
+    record Reading(long revision, BooleanSupplier areCopied) {}
+
     private final LocalMember member;
-    private final SharedRequest<AuthStatusResponse> status;
+    private final SharedRequest<Boolean> areCurrent = new SharedRequest<>(this::readAndCatchUp);
+    private volatile boolean hasSeenChange;
 
     SourceUsers(LocalMember member) {
         this.member = member;
-        this.status = new SharedRequest<>(() -> member.source.onAnyMember(SourceUsers::readStatus));
     }
 
-    /** The stage fails if the source has changed its users or roles before this call, and they are not copied yet. */
-    CompletionStage<Void> requireCurrent() {
-        // Without credentials, the source itself treats the call as that of a stranger.
-        if (!member.settings.hasCredentials()) return Stages.done();
-        return status.get().thenAccept(theirs -> {
-            var own = member.api.state().auth();
-            boolean isCurrent = theirs.getEnabled() == own.enabled()
-                    && (!own.enabled() || Long.compareUnsigned(theirs.getAuthRevision(), own.revision()) <= 0);
-            StandbyException.throwIf(!isCurrent, "it is copying the changed users and roles of the source");
+    /** Returns whether this member has got, within a few seconds, the users that the source has by now. */
+    CompletionStage<Boolean> awaitCurrent() {
+        return areCurrent.get();
+    }
+
+    private CompletionStage<Boolean> readAndCatchUp() {
+        return read().thenCompose(reading -> member.conditions.await(SourceMember.TIMEOUT, reading.areCopied()));
+    }
+
+    /**
+     * Makes one linearizable call to the source. The stage fails as that of {@link SourceMember#header(LocalMember)}.
+     */
+    CompletionStage<Reading> read() {
+        return member.source.onAnyMember(from -> {
+            var own = member.auth();
+            var history = from.sameHistoryAs(member);
+            // While the source serves strangers, its users do not matter. Unlike AuthStatus, a read is not logged.
+            var open = own.enabled() ? Stages.of(Optional.<ResponseHeader>empty()) : from.headerAsStranger();
+            return open.thenCompose(header -> header.isPresent()
+                    ? Stages.of(new Reading(history.apply(header.get()).getRevision(), () -> true))
+                    : from.authStatus(own)
+                            .thenApply(status -> reading(history.apply(status.getHeader()), own, status)));
         });
     }
 
-    private static CompletionStage<AuthStatusResponse> readStatus(SourceMember from) {
-        return from.authStatus().thenCompose(status -> status.map(Stages::of).orElseGet(() -> requireNoAuth(from)));
+    private Reading reading(ResponseHeader header, AuthState before, AuthStatusResponse theirs) {
+        BooleanSupplier areCopied = () -> {
+            var own = member.auth();
+            if (isSame(own, theirs)) return true;
+            // A copy that was ahead from the beginning belongs to a source that has been restored since.
+            boolean hasChanged = own.revision() != before.revision() || own.enabled() != before.enabled();
+            // Enabling authentication keeps the revision, and every other change raises it.
+            int order = Long.compareUnsigned(own.revision(), theirs.getAuthRevision());
+            return hasChanged && (order > 0 || (order == 0 && own.enabled()));
+        };
+        if (!areCopied.getAsBoolean()) hasSeenChange = true;
+        return new Reading(header.getRevision(), areCopied);
     }
 
-    /** etcd 3.4 tells only whether authentication is enabled, in the error for a login. */
-    private static CompletionStage<AuthStatusResponse> requireNoAuth(SourceMember from) {
-        var login = from.send(
-                AuthGrpc.getAuthenticateMethod(),
-                AuthenticateRequest.getDefaultInstance(),
-                "",
-                SourceMember.TIMEOUT,
-                bytes -> true);
-        return login.handle((accepted, failure) -> {
-            if (failure != null && Stages.cause(failure) instanceof SourceException error) {
-                if (error.is(EtcdError.AUTH_NOT_ENABLED)) return AuthStatusResponse.getDefaultInstance();
-                if (error.isTransient()) throw error;
-            }
-            throw new RequestException(
-                    EtcdError.STANDBY_READ_ONLY, "it cannot forward them to etcd 3.4 while authentication is enabled");
-        });
+    static boolean isSame(AuthState own, AuthStatusResponse theirs) {
+        return theirs.getEnabled() == own.enabled() && theirs.getAuthRevision() == own.revision();
+    }
+
+    /** Returns whether something waits for changed users since {@link #onCopying} was last called. */
+    boolean hasSeenChange() {
+        return hasSeenChange;
+    }
+
+    void onCopying() {
+        hasSeenChange = false;
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.extensions.standby;
 
+import io.actd.extensions.standby.source.Sender;
 import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.persistence.environment.UncheckedIo;
 import io.actd.protocol.api.WatchGrpc;
@@ -21,13 +22,13 @@ final class SourceWatch implements AutoCloseable {
     private boolean hasEvents;
     private boolean needsBytes;
 
-    SourceWatch(Attempt attempt, SourceTransport.Connection connection, String token, long startRevision) {
+    SourceWatch(Attempt attempt, SourceTransport.Connection connection, Sender sender, long startRevision) {
         this.attempt = attempt;
         this.startRevision = startRevision;
         var decoder = new ResponseDecoder(
                 WatchResponse.EVENTS_FIELD_NUMBER,
                 length -> attempt.member.checks.requireEntrySize("a key-value", length));
-        this.reader = new ResponseReader(attempt, connection.open(WatchGrpc.getWatchMethod(), token), decoder);
+        this.reader = new ResponseReader(attempt, connection.open(WatchGrpc.getWatchMethod(), sender), decoder);
         var request = WatchRequest.newBuilder();
         request.getCreateRequestBuilder()
                 .setKey(SourceMember.ZERO)

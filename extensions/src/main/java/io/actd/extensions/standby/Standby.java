@@ -12,6 +12,7 @@ import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.extension.StandbyChangeRequest;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
+import io.actd.protocol.extension.StandbyStatus.SourceFailure;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -114,6 +115,7 @@ final class Standby {
         stopTasks(name -> !(name.equals(REPLICATOR) && goesOnFollowing));
         if (!StandbyTable.acceptsWrites(view.phase())) {
             start(PROBE, 0, Pause.SHORT, attempt -> member.sourceRevision.probe(attempt.source));
+            start("port-guard", 0, Pause.SHORT, attempt -> attempt.source.onAnyMember(member.ports::check));
         }
         return switch (view.phase()) {
             case NONE -> starting();
@@ -141,8 +143,7 @@ final class Standby {
 
     private Behavior<Command> following() {
         var routine = new RoutineChecks(replicate());
-        // Forwarded writes wait for changed users.
-        lead(USER_COPIER, member.settings.forwardsWrites() ? Pause.SHORT : Pause.PROPORTIONAL, routine::copyUsers);
+        lead(USER_COPIER, Pause.SHORT, routine::followUsers);
         lead("poller", Pause.PROPORTIONAL, routine::poll);
         lead("verifier", Pause.PROPORTIONAL, routine::verifyIfDue);
         liftLateFences();
@@ -203,10 +204,13 @@ final class Standby {
 
     private CompletionStage<?> beginSeeding(Attempt attempt) {
         var proposer = attempt.newProposer();
-        return proposer.commit(StandbyState.newBuilder()
-                .setPhase(Phase.SEEDING)
-                .setSource(member.settings.source())
-                .setFenceId(proposer.state.getFenceId()));
+        // A new cluster that fails these checks stays an empty, ordinary one.
+        var checked = proposer.state.getPhase() == Phase.NONE ? member.startChecks.firstContact() : Stages.done();
+        return attempt.await(checked)
+                .thenCompose(done -> proposer.commit(StandbyState.newBuilder()
+                        .setPhase(Phase.SEEDING)
+                        .setSource(member.settings.source())
+                        .setFenceId(proposer.state.getFenceId())));
     }
 
     /** The replicator goes on through a takeover, so that the pause of the writes does not include a new watch. */
@@ -319,7 +323,7 @@ final class Standby {
     // The leader's part of the replicated state.
 
     private void publishIfRejected(@Nullable Throwable failure) {
-        if (failure instanceof SourceException call && call.isRejection()) publishOutdatedUsers();
+        if (failure instanceof SourceException call && call.kind() == SourceFailure.REJECTED) publishOutdatedUsers();
     }
 
     private void publishOutdatedUsers() {

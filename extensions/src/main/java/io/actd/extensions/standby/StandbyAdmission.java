@@ -5,6 +5,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmRequest;
+import io.actd.protocol.api.AuthStatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.requests.Call;
@@ -13,6 +14,7 @@ import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
+import io.actd.requests.auth.Authenticate;
 import io.actd.requests.cluster.StatusReport;
 import io.actd.requests.maintenance.PhysicalCompact;
 import io.actd.statemachine.operation.Command;
@@ -27,8 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a standby does with each call of a client. It hides a copy that is incomplete or has outdated users,
- * makes linearizable reads wait for the source, and forwards or refuses writes.
+ * Decides what a standby does with each call of a client. It hides a copy that is incomplete, unprotected or has
+ * outdated users, makes linearizable reads wait for the source, and forwards or refuses writes.
  *
  * @param member starts the {@link Standby} if necessary, so it is not called while the cluster accepts writes
  */
@@ -82,7 +84,13 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
         if (!isStandby(call) || isAlwaysServed(method, call)) return null;
         var state = member.get().visibleState();
         if (state.getUsersOutdated()) throw RpcException.of(usersOutdated());
-        if (state.getPhase() != Phase.SEEDING && state.getPhase() != Phase.CLEARING) return null;
+        if (state.getPhase() != Phase.SEEDING && state.getPhase() != Phase.CLEARING) {
+            requireProtection(member.get());
+            if (settings.forwardsWrites() && state.getPhase() == Phase.FOLLOWING) {
+                member.get().forwardedUsers.refreshToken(call);
+            }
+            return null;
+        }
         boolean isMaintenance = isMaintenance(method, call);
         if (isMaintenance && state.getSourceClusterId() != 0) return null;
         if (!isMaintenance && isWrite(call) && !settings.forwardsWrites()) {
@@ -91,14 +99,21 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
         throw RpcException.of(new RequestException(EtcdError.STANDBY_BEHIND, "the first copy is not complete"));
     }
 
-    /** Ends an open stream at its first response after the users have become outdated. */
+    private static void requireProtection(LocalMember standby) {
+        if (!standby.ports.isExposed()) return;
+        throw RpcException.of(new RequestException(EtcdError.STANDBY_FAILED, PortGuard.REFUSAL));
+    }
+
+    /** Ends an open stream at its first response after the users have become outdated, or have ceased to protect it. */
     @Override
     public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
         if (!method.descriptor().isServerStreaming() || !isStandby(call) || isAlwaysServed(method, call)) return null;
         return new Observer() {
             @Override
             public void onResponse(ResponseBody response) {
-                if (isStandby(call) && member.get().state().getUsersOutdated()) throw RpcException.of(usersOutdated());
+                if (!isStandby(call)) return;
+                if (member.get().state().getUsersOutdated()) throw RpcException.of(usersOutdated());
+                requireProtection(member.get());
             }
 
             @Override
@@ -107,8 +122,34 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
     }
 
     @Override
+    public @Nullable CompletionStage<?> catchUp(RpcMethod<?> method, Call call) {
+        return isStandby(call) && needsSource(method, call)
+                ? member.get().sourceRevision.awaitCurrent()
+                : null;
+    }
+
+    /** Linearizable reads must see the source's state, and a write must not be denied for an old permission. */
+    private boolean needsSource(RpcMethod<?> method, Call call) {
+        // A standby of this standby takes the revision for its own reads from that response.
+        if (call.operation().request() instanceof AuthStatusRequest) {
+            return Fence.isStandbyName(call.caller().apiVersion());
+        }
+        if (isAlwaysServed(method, call) || isMaintenance(method, call)) return false;
+        if (!isWrite(call)) return call.policy().consistency() == Consistency.LINEARIZABLE;
+        return settings.forwardsWrites()
+                && StandbyTable.follows(member.get().state().getPhase())
+                && (Forwardable.of(call.operation()) != null || consistsOfCommands(call));
+    }
+
+    @Override
     public @Nullable CompletionStage<Optional<Message>> intercept(RpcMethod<?> method, Call call) {
-        if (!isStandby(call)) return null;
+        if (!isStandby(call)) {
+            FencedSource.requireUnfenced(call);
+            return null;
+        }
+        if (call.operation() instanceof Authenticate login && !call.isNested()) {
+            return new ForwardedLogin(member.get(), call, login.request()).run();
+        }
         if (call.operation() instanceof StatusReport status
                 && status.asksForRequestIds()
                 && settings.forwardsWrites()) {
@@ -117,20 +158,17 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
                     .thenApply(Optional::of);
         }
         if (isAlwaysServed(method, call) || isMaintenance(method, call)) return null;
-        return route(method, call, member.get());
+        return route(call, member.get());
     }
 
-    private @Nullable CompletionStage<Optional<Message>> route(RpcMethod<?> method, Call call, LocalMember standby) {
+    private @Nullable CompletionStage<Optional<Message>> route(Call call, LocalMember standby) {
         var forwardable = settings.forwardsWrites() ? Forwardable.of(call.operation()) : null;
         if (forwardable != null
                 && (isWrite(call) || StandbyTable.follows(standby.state().getPhase()))) {
-            requireForwardable(method, call);
+            requireForwardable(call);
             return new ForwardedCall<>(standby, call, forwardable).run();
         }
-        if (isWrite(call)) return settings.forwardsWrites() && consistsOfCommands(call) ? null : refuse(standby);
-        return call.policy().consistency() == Consistency.LINEARIZABLE
-                ? standby.sourceRevision.awaitCurrent().thenApply(current -> Optional.empty())
-                : null;
+        return !isWrite(call) || (settings.forwardsWrites() && consistsOfCommands(call)) ? null : refuse(standby);
     }
 
     private static boolean consistsOfCommands(Call call) {
@@ -138,15 +176,14 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
                 || (call.policy().audit() == AuditKind.LOCK && !(call.operation() instanceof Command));
     }
 
-    private static void requireForwardable(RpcMethod<?> method, Call call) {
+    private static void requireForwardable(Call call) {
         var request = call.operation().request();
         // The source may accept more, which this standby could not copy.
         EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize()
                 > call.processor().settings().limits().maxRequestBytes());
         var caller = call.caller();
-        boolean isNested = request.getClass() != method.prototype().getClass();
         EtcdError.STANDBY_READ_ONLY.throwIf(
-                !isNested
+                !call.isNested()
                         && call.policy().idempotence() == Idempotence.DEDUPLICATED
                         && (caller.requestId() != null || !caller.putMetadata().equals(PutMetadata.NONE)),
                 "it cannot forward one with a request ID, a TTL or a sequential key");

@@ -5,6 +5,7 @@ import io.actd.extensions.standby.source.SourceException;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.RequestException;
+import io.actd.protocol.extension.StandbyStatus.SourceFailure;
 import io.actd.requests.RpcException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
@@ -21,6 +22,13 @@ class StandbyException extends RuntimeException {
     /** The source exceeds a limit of this member. A retry would make the source send the same data again. */
     static final class TooLarge extends StandbyException {
         TooLarge(String reason) {
+            super(reason);
+        }
+    }
+
+    /** The standby would serve data to clients that its source refuses. */
+    static final class Exposed extends StandbyException {
+        Exposed(String reason) {
             super(reason);
         }
     }
@@ -56,13 +64,15 @@ class StandbyException extends RuntimeException {
     static String reason(Throwable failure) {
         var cause = Stages.cause(failure);
         var text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
-        if (cause instanceof SourceException call && call.isRejection()) {
-            text = "the source rejects the credentials of the standby: " + text
-                    + "; --standby-user or --standby-cert must name a user with the root role";
+        if (cause instanceof SourceException call && call.kind() == SourceFailure.REJECTED) {
+            text = call.rejectsUser()
+                    ? "the source rejects the credentials of the standby: " + text
+                            + "; --standby-user or --standby-cert must name a user with the root role"
+                    : text + "; --standby-cert must be valid, not revoked, and from a CA that the source trusts";
         }
         // The client's advice names the flags of actdctl.
         return Ascii.truncate(
-                text.replace("--endpoints", "--standby-of").replaceAll("--(cacert|cert|key)\\b", "--standby-$1"),
+                text.replace("--endpoints", "--standby-of").replaceAll("--(cacert|cert|key)(?![\\w-])", "--standby-$1"),
                 1000,
                 "...");
     }

@@ -8,6 +8,7 @@ import io.actd.extensions.OpenedMember;
 import io.actd.extensions.standby.source.GrpcTransport;
 import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -60,7 +62,6 @@ public final class StandbyExtension implements Extension, StateExtension {
         this.backends = backends;
     }
 
-    /** A restore drops the bucket, so that the backup of a standby becomes an ordinary cluster. */
     @Override
     public NamedBucket bucket() {
         return new NamedBucket(
@@ -68,6 +69,23 @@ public final class StandbyExtension implements Extension, StateExtension {
                 "standby",
                 NamedBucket.Content.MEMBERSHIP,
                 "the state of the standby: etcd follows no source, and accepts writes");
+    }
+
+    /**
+     * The backup of a standby becomes an ordinary cluster. One from after the takeover becomes a finished standby,
+     * which ignores the flags that its members may still have.
+     */
+    @Override
+    public void restoreMembership(Backend backup, BiConsumer<byte[], byte[]> kept) {
+        var state = StandbyTable.parse(backup.get(StandbyTable.BUCKET, StandbyTable.STATE));
+        if (state.getPhase() == Phase.NONE || !StandbyTable.acceptsWrites(state.getPhase())) return;
+        kept.accept(
+                StandbyTable.STATE,
+                state.toBuilder()
+                        .setPhase(Phase.FINISHED)
+                        .clearProblem()
+                        .build()
+                        .toByteArray());
     }
 
     @Override
@@ -123,14 +141,13 @@ public final class StandbyExtension implements Extension, StateExtension {
         setup.onStarting(config -> new StoreReset(config, environment, backends).runIfRequested());
         if (!settings.isEnabled()) return;
 
-        setup.onStarting(config -> new SourceChecks(config, environment)
-                .beforeFirstStart(settings, () -> transports.apply(setup.flags())));
         setup.onOpened(started -> {
             requireUnusedOrStandby(started);
             var unused = running.get();
         });
         // Only now has the member applied its whole log.
         setup.onServing(StandbyExtension::requireUnusedOrStandby);
+        setup.onServing(serving -> member.get().startChecks.run());
         registerMetrics(setup.metrics(), () -> source.status().orElse(StandbyStatus.getDefaultInstance()));
     }
 
@@ -140,7 +157,6 @@ public final class StandbyExtension implements Extension, StateExtension {
         var transport = transports.apply(setup.flags());
         opened.system().classicSystem().registerOnTermination((Runnable) transport::close);
         var member = new LocalMember(opened, settings, setup.environment(), transport);
-        member.forwardedRevisions.serve(opened.api());
         var reset = new StoreReset(opened.config(), setup.environment(), backends);
         var actor = opened.system().systemActorOf(Standby.create(member, reset), "standby", Props.empty());
         opened.api().watch(actor);

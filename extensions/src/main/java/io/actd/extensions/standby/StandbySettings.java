@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Joiner;
 import io.actd.extensions.Flags;
+import io.actd.extensions.Url;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param endpoints of the source; empty without {@code --standby-of}
  * @param requiresAuth whether this member refuses clients while authentication is off
+ * @param protectsPorts whether strangers get no data from this member while authentication is off
  */
 record StandbySettings(
         List<URI> endpoints,
@@ -30,8 +33,10 @@ record StandbySettings(
         @Nullable Path passwordFile,
         Duration hashInterval,
         boolean forwardsWrites,
-        boolean requiresAuth) {
+        boolean requiresAuth,
+        boolean protectsPorts) {
     static StandbySettings of(Flags flags) {
+        boolean requiresAuth = isSet(flags, "root-password-file");
         return new StandbySettings(
                 flags.urls("standby-of").stream()
                         .map(url -> RpcClient.endpoint(url.text(), true))
@@ -44,7 +49,26 @@ record StandbySettings(
                 path(flags, "standby-password-file"),
                 flags.duration("standby-hash-interval"),
                 flags.bool("standby-forward-writes"),
-                flags.isDeclared("root-password-file") && !flags.isDefault("root-password-file"));
+                requiresAuth,
+                (requiresAuth || protectsClients(flags)) && protectsPeers(flags));
+    }
+
+    private static boolean isSet(Flags flags, String name) {
+        return flags.isDeclared(name) && !flags.isDefault(name);
+    }
+
+    private static boolean protectsClients(Flags flags) {
+        return isSet(flags, "trusted-ca-file")
+                && Stream.of("listen-client-urls", "listen-client-http-urls")
+                        .flatMap(name -> flags.urls(name).stream())
+                        .allMatch(Url::secure);
+    }
+
+    private static boolean protectsPeers(Flags flags) {
+        if (isSet(flags, "peer-secret-file") || !isSet(flags, "listen-peer-urls")) return true;
+        boolean requiresCertificates = isSet(flags, "peer-trusted-ca-file");
+        return flags.urls("listen-peer-urls").stream()
+                .allMatch(url -> url.isLocal() || (requiresCertificates && url.secure()));
     }
 
     private static @Nullable Path path(Flags flags, String name) {
@@ -74,11 +98,6 @@ record StandbySettings(
     /** Returns the URLs of the source, separated by commas. */
     String source() {
         return Joiner.on(',').join(endpoints);
-    }
-
-    /** Returns whether the source may take a call of the standby for that of a user. */
-    boolean hasCredentials() {
-        return !user.isEmpty() || certificate != null;
     }
 
     /** Reads the password from its file. Blocking I/O. */

@@ -100,7 +100,7 @@ final class StandbyTable implements Table {
 
     @Override
     public boolean keepsAlive(LeaseTable.LeaseInfo lease) {
-        return state.getPhase() != Phase.NONE && LeaseState.isHeld(lease);
+        return state.getPhase() != Phase.NONE && state.getPhase() != Phase.FINISHED && LeaseState.isHeld(lease);
     }
 
     /** Returns the key of the last record of the fragments; empty if there are none. */

@@ -33,6 +33,7 @@ final class UpdateProposer {
 
     private final Attempt attempt;
     private final LocalMember member;
+    private final UserBarrier barrier;
     private final long term;
     private final long maxInFlightBytes;
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
@@ -45,6 +46,7 @@ final class UpdateProposer {
     UpdateProposer(Attempt attempt, long term) {
         this.attempt = attempt;
         this.member = attempt.member;
+        this.barrier = new UserBarrier(attempt);
         this.term = term;
         this.state = member.state();
         this.maxInFlightBytes = Math.min(
@@ -132,8 +134,17 @@ final class UpdateProposer {
     void send(StandbyUpdate.Builder update) {
         var command = update.setEpoch(state.getEpoch()).build();
         long bytes = (long) command.getSerializedSize() + ENTRY_BYTES;
-        inFlight.add(new InFlight(member.propose(command, term), bytes));
+        // The records of the first copy come from the same snapshot as its users.
+        var applied = command.hasRecords() && state.getPhase() != Phase.SEEDING
+                ? barrier.pass(() -> member.propose(command, term))
+                : member.propose(command, term);
+        inFlight.add(new InFlight(applied, bytes));
         inFlightBytes += bytes;
+    }
+
+    /** Returns whether records wait for the users that were valid at them. */
+    boolean waitsForUsers() {
+        return barrier.isWaiting();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
@@ -42,8 +43,22 @@ public final class Channels {
      */
     public static ManagedChannel connect(URI endpoint, TlsOptions tls, long timeoutNanos)
             throws IOException, InterruptedException {
-        var builder = builder(endpoint)
-                .eventLoopGroup(EVENT_LOOP)
+        return connect(endpoint, tls, timeoutNanos, builder(endpoint));
+    }
+
+    /**
+     * Like {@link #connect(URI, TlsOptions, long)}. If the TCP connection takes longer than {@code tcpTimeout}, the
+     * causes of the failure include a {@link java.net.ConnectException}.
+     */
+    public static ManagedChannel connect(URI endpoint, TlsOptions tls, long timeoutNanos, Duration tcpTimeout)
+            throws IOException, InterruptedException {
+        var builder = builder(endpoint).withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) tcpTimeout.toMillis());
+        return connect(endpoint, tls, timeoutNanos, builder);
+    }
+
+    private static ManagedChannel connect(URI endpoint, TlsOptions tls, long timeoutNanos, NettyChannelBuilder builder)
+            throws IOException, InterruptedException {
+        builder.eventLoopGroup(EVENT_LOOP)
                 .directExecutor()
                 .disableRetry()
                 .userAgent("actdctl")

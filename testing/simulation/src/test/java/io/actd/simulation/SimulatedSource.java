@@ -3,6 +3,7 @@ package io.actd.simulation;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.extensions.standby.source.Sender;
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.protocol.EtcdError;
@@ -88,6 +89,10 @@ final class SimulatedSource {
                 Objects.requireNonNull(method.getServiceName()), Objects.requireNonNull(method.getBareMethodName()));
     }
 
+    private static SourceException refused() {
+        return SourceException.unreachable("connection refused", null);
+    }
+
     private static SourceException errorOf(Throwable failure) {
         return failure instanceof RpcException error
                 ? SourceException.of(
@@ -110,10 +115,7 @@ final class SimulatedSource {
         public <Q extends Message, R> CompletableFuture<R> call(
                 MethodDescriptor<Q, R> method, Q request, Options options) {
             var server = hostAt(options.member()).server();
-            // The checks before a first start wait for their result, which no simulated process can.
-            if (host.openedApi() == null || server == null) {
-                return CompletableFuture.failedFuture(SourceException.notSent("connection refused", null));
-            }
+            if (server == null) return CompletableFuture.failedFuture(refused());
             var result = new CompletableFuture<R>();
             var stopTimer = process.after(
                     options.timeout().toNanos(),
@@ -124,6 +126,7 @@ final class SimulatedSource {
                     server,
                     method,
                     request,
+                    options.sender(),
                     outcome -> network.after(latencyNanos(), "source response", () -> {
                         if (cutOff.contains(host)) return;
                         process.submit("source response", () -> {
@@ -135,7 +138,11 @@ final class SimulatedSource {
         }
 
         private void send(
-                SimulatedServer server, MethodDescriptor<?, ?> method, Message request, Consumer<Object> respond) {
+                SimulatedServer server,
+                MethodDescriptor<?, ?> method,
+                Message request,
+                Sender sender,
+                Consumer<Object> respond) {
             if (cutOff.contains(host) || !process.isAlive()) return;
             if (rejects) {
                 respond.accept(errorOf(new RpcException(EtcdError.PERMISSION_DENIED)));
@@ -147,7 +154,11 @@ final class SimulatedSource {
             boolean losesResponse = random.nextDouble() < faults;
             if (action == AlarmRequest.AlarmAction.ACTIVATE) onFence.run();
             long delayNanos = isLate ? random.nextLong(MAX_DELAY.toNanos()) : latencyNanos();
-            var call = RpcRequest.of(served(server, method), request);
+            // The standby's certificate has all permissions.
+            var own = RpcRequest.of(served(server, method), request).withApiVersion(sender.standby());
+            var call = sender.isProxy()
+                    ? own.withToken(null)
+                    : sender.token().isEmpty() ? own : own.withToken(sender.token());
             server.process().after(delayNanos, "source call", () -> server.call(
                             call, Duration.ofMinutes(1).toNanos(), new CompletableFuture<>())
                     .whenComplete((response, failure) -> {
@@ -160,7 +171,7 @@ final class SimulatedSource {
             var streams = new ArrayList<Stream>();
             return new Connection() {
                 @Override
-                public Stream open(MethodDescriptor<?, ?> method, String token) {
+                public Stream open(MethodDescriptor<?, ?> method, Sender sender) {
                     streams.add(new ResponseStream(host, process, hostAt(member), method));
                     return streams.getLast();
                 }
@@ -174,12 +185,18 @@ final class SimulatedSource {
 
         @Override
         public CompletableFuture<List<String>> metrics(URI member, Predicate<String> filter) {
-            return CompletableFuture.failedFuture(SourceException.notSent("the simulation has no metrics", null));
+            var server = hostAt(member).server();
+            if (server == null) return CompletableFuture.failedFuture(refused());
+            return CompletableFuture.completedFuture(server.unaryCalls().entrySet().stream()
+                    .map(calls -> "etcd_server_client_requests_total{client_api_version=\"%s\"} %d"
+                            .formatted(calls.getElement(), calls.getCount()))
+                    .filter(filter)
+                    .toList());
         }
 
         @Override
-        public CompletableFuture<Boolean> acceptsConnections(URI member) {
-            return CompletableFuture.completedFuture(hostAt(member).isRunning());
+        public CompletableFuture<Void> connectWithoutCertificate(URI member) {
+            return CompletableFuture.completedFuture(null);
         }
 
         @Override

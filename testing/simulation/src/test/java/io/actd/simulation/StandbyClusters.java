@@ -68,8 +68,11 @@ final class StandbyClusters implements AutoCloseable {
         var urls = source.stream().map(host -> "http://" + host.name() + ":2379");
         var flags = List.of(
                 "--standby-of=" + urls.collect(Collectors.joining(",")),
+                "--standby-cert=root.crt",
+                "--standby-key=root.key",
                 "--standby-hash-interval=20s",
                 "--standby-forward-writes=" + forwardsWrites);
+        source.forEach(Host::runAsSource);
         standby.forEach(host -> host.runAsStandby(flags, () -> link.from(host)));
     }
 
@@ -134,7 +137,11 @@ final class StandbyClusters implements AutoCloseable {
 
     /** Sends a request once, and waits for its end. */
     CompletableFuture<Message> call(Host host, Message request) {
-        var response = send(host, RpcRequest.of(request));
+        return call(host, RpcRequest.of(request));
+    }
+
+    CompletableFuture<Message> call(Host host, RpcRequest request) {
+        var response = send(host, request);
         await("a response", CALL_TIMEOUT, response::isDone);
         return response;
     }

@@ -27,14 +27,19 @@ final class StandbyNemesis {
         this.random = clusters.random.split();
     }
 
-    void start() {
+    /** Starts the faults alone, so that the standby goes on following. */
+    void startFaults() {
         clusters.link.callFaults = random.nextBoolean() ? 0.005 : 0;
+        repeat(Duration.ofSeconds(20), this::injectFault);
+    }
+
+    void start() {
+        startFaults();
         clusters.link.alarmFaults = 0.4;
         // Most takeovers meet a fault at the worst moment.
         clusters.link.onFence = () -> {
             if (random.nextInt(4) > 0) after(Duration.ofMillis(20), this::disturbTakeover);
         };
-        repeat(Duration.ofSeconds(20), this::injectFault);
         repeat(Duration.ofSeconds(8), this::command);
     }
 

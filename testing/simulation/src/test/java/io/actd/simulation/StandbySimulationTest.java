@@ -7,12 +7,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.AlarmRequest;
+import io.actd.protocol.api.AlarmResponse;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthRoleAddRequest;
+import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.AuthenticateResponse;
+import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.auth.Permission;
+import io.actd.protocol.extension.QuotaSetRequest;
+import io.actd.protocol.extension.RoleQuota;
 import io.actd.protocol.extension.StandbyChangeRequest;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.simulation.cluster.Host;
+import io.actd.simulation.cluster.RpcRequest;
 import io.actd.testkit.TestSize;
 import java.time.Duration;
 import java.util.List;
@@ -75,6 +92,26 @@ class StandbySimulationTest {
         }
     }
 
+    @Tag("slow")
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void randomChangesOfUsers_standbyNeverAllowsWhatTheSourceDenies(long seed) {
+        try (var clusters = following(seed, seed % 2 == 0 ? 1 : 3)) {
+            var permissions = new StandbyPermissions(clusters);
+            var nemesis = new StandbyNemesis(clusters);
+            permissions.start();
+            nemesis.startFaults();
+            clusters.runFor(FAULTS.dividedBy(2));
+            nemesis.stop();
+            long served = permissions.served;
+            long denied = permissions.denied;
+            clusters.await(
+                    "calls of both outcomes",
+                    RECOVERY.multipliedBy(3),
+                    () -> permissions.served > served + 20 && permissions.denied > denied + 20);
+        }
+    }
+
     private static boolean acceptsWrites(StandbyClusters clusters, List<Host> side) {
         return !clusters.call(clusters.anyOf(side), PUT).isCompletedExceptionally();
     }
@@ -116,7 +153,11 @@ class StandbySimulationTest {
     }
 
     private static StandbyClusters following(int standbySize) {
-        var clusters = new StandbyClusters(1, 1, standbySize, true);
+        return following(1, standbySize);
+    }
+
+    private static StandbyClusters following(long seed, int standbySize) {
+        var clusters = new StandbyClusters(seed, 1, standbySize, true);
         clusters.source.forEach(Host::start);
         clusters.standby.forEach(Host::start);
         clusters.await(
@@ -148,8 +189,102 @@ class StandbySimulationTest {
     void clientStillWritesToTheSource_takeoverIsRefused() {
         try (var clusters = following(3)) {
             new StandbyClients(clusters).start(clusters.source);
-            assertContains("such as of \"key/", command(clusters, Action.PROMOTE));
+            assertContains("calls just now", command(clusters, Action.PROMOTE));
             assertEquals(0, clusters.state().getFenceId());
+        }
+    }
+
+    @Test
+    void clientOnlyReadsFromTheSource_stopsTheTakeoverOrIsRefusedAfterIt() {
+        try (var clusters = following(1)) {
+            var source = clusters.source.getFirst();
+            var read = RangeRequest.newBuilder().setKey(KEY).build();
+            var promote =
+                    StandbyChangeRequest.newBuilder().setAction(Action.PROMOTE).build();
+            var refusal = clusters.send(clusters.standby.getFirst(), RpcRequest.of(promote));
+            clusters.runFor(Duration.ofSeconds(2));
+            clusters.call(source, read).join();
+            clusters.await("the refusal", RECOVERY, refusal::isDone);
+            assertContains("they have made 1 calls", refusal.exceptionNow().getMessage());
+
+            assertContains("No other client", command(clusters, Action.PROMOTE));
+            for (var stale :
+                    List.of(read, read.toBuilder().setSerializable(true).build(), TxnRequest.getDefaultInstance())) {
+                assertContains(
+                        EtcdError.FENCED.text(),
+                        clusters.call(source, stale).exceptionNow().getMessage());
+            }
+            var alarms = (AlarmResponse)
+                    clusters.call(source, AlarmRequest.getDefaultInstance()).join();
+            var disarm = AlarmRequest.newBuilder()
+                    .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                    .setAlarm(AlarmType.CORRUPT)
+                    .setMemberID(alarms.getAlarms(0).getMemberID());
+            clusters.call(source, disarm.build()).join();
+            clusters.call(source, read).join();
+        }
+    }
+
+    @Test
+    void tenantUsesTheStandby_hasTheLimitsOfItsRoleAndKeepsItsTokenWhileItReads() {
+        try (var clusters = following(1)) {
+            var member = clusters.standby.getFirst();
+            var limit = RoleQuota.newBuilder().setRole("app").setMaxLeases(1);
+            var all = Permission.newBuilder().setKey(KEY).setPermType(Permission.Type.READWRITE);
+            for (var request : List.of(
+                    AuthUserAddRequest.newBuilder().setName("root").setPassword("pw"),
+                    AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root"),
+                    AuthRoleAddRequest.newBuilder().setName("app"),
+                    AuthRoleGrantPermissionRequest.newBuilder().setName("app").setPerm(all),
+                    AuthUserAddRequest.newBuilder().setName("ann").setPassword("pw"),
+                    AuthUserGrantRoleRequest.newBuilder().setUser("ann").setRole("app"),
+                    QuotaSetRequest.newBuilder().setRoleQuota(limit),
+                    AuthEnableRequest.newBuilder())) {
+                clusters.call(clusters.source.getFirst(), request.build()).join();
+            }
+            var login = AuthenticateRequest.newBuilder().setName("ann").setPassword("pw");
+            var token =
+                    ((AuthenticateResponse) clusters.call(member, login.build()).join()).getToken();
+            var grant = RpcRequest.of(
+                            LeaseGrantRequest.newBuilder().setTTL(3600).build())
+                    .withToken(token);
+            clusters.call(member, grant).join();
+            assertContains("leases", clusters.call(member, grant).exceptionNow().getMessage());
+
+            var read =
+                    RpcRequest.of(RangeRequest.newBuilder().setKey(KEY).build()).withToken(token);
+            clusters.runFor(Duration.ofMinutes(3));
+            clusters.call(member, read).join();
+            clusters.runFor(Duration.ofMinutes(3));
+            clusters.call(member, RpcRequest.of(PUT).withToken(token)).join();
+        }
+    }
+
+    @Test
+    void forcedTakeover_needsASourceThatIsSurelyUnreachable() {
+        try (var clusters = following(1)) {
+            var member = clusters.standby.getFirst();
+            var force = StandbyChangeRequest.newBuilder()
+                    .setAction(Action.PROMOTE)
+                    .setForce(true)
+                    .setDryRun(true)
+                    .build();
+            var despiteDoubts = force.toBuilder().setIgnoreClients(true).build();
+            clusters.link.rejects = true;
+            assertContains(
+                    "the source works",
+                    clusters.call(member, despiteDoubts).exceptionNow().getMessage());
+            clusters.link.cutOff.add(member);
+            assertContains(
+                    "may still serve clients",
+                    clusters.call(member, force).exceptionNow().getMessage());
+            assertContains(
+                    "The checks have passed",
+                    clusters.call(member, despiteDoubts).join().toString());
+            clusters.source.getFirst().stop(Host.ExitCause.KILLED);
+            assertContains(
+                    "The checks have passed",
+                    clusters.call(member, force).join().toString());
         }
     }
 

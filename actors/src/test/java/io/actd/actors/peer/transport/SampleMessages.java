@@ -74,8 +74,6 @@ final class SampleMessages {
                         "status_response { id: 4 }",
                         "report_request { id: 3 }",
                         "report_response { id: 3 }",
-                        "forwarded_revisions_request { id: 6 after_revision: 9 }",
-                        "forwarded_revisions_response { id: 6 revisions: 10 }",
                         "record_request { id: 2 keys: 'k' }",
                         "record_response { id: 2 }")
                 .map(text -> new PeerMessage.Protobuf(

@@ -1,8 +1,6 @@
 package io.actd.extensions.standby.source;
 
-import com.google.common.io.ByteStreams;
 import com.google.protobuf.Message;
-import io.actd.grpc.client.Channels;
 import io.actd.grpc.client.RpcException;
 import io.actd.grpc.client.TlsOptions;
 import io.grpc.Attributes;
@@ -15,17 +13,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,20 +23,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /** Reaches the source over the network. The calls to one of its members share a connection. */
 public final class GrpcTransport implements SourceTransport {
-    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-
     /** Runs what may block: looking up a host, reading certificates, and connecting. */
     static final Executor BLOCKING = Thread.ofVirtual().name("standby-source")::start;
-
-    private static final long MAX_METRICS_BYTES = 8 << 20;
-    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> HAS_LEADER =
-            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final TlsOptions tls;
 
@@ -69,7 +50,9 @@ public final class GrpcTransport implements SourceTransport {
                     connected.copy().completeOnTimeout(null, options.timeout().toNanos(), TimeUnit.NANOSECONDS);
         }
         return connected.thenCompose(channel -> {
-            if (channel == null) throw unreachable(options.member(), new IOException("context deadline exceeded"));
+            if (channel == null) {
+                throw Connector.notSent(options.member(), new IOException("context deadline exceeded"));
+            }
             return new PendingCall<>(channel, method, options, deadline).send(request);
         });
     }
@@ -83,21 +66,9 @@ public final class GrpcTransport implements SourceTransport {
             if (channel.resultNow().getState(false) == ConnectivityState.READY) return channel;
             channel.resultNow().shutdown();
         }
-        channel = CompletableFuture.supplyAsync(() -> connectChannel(member), BLOCKING);
+        channel = CompletableFuture.supplyAsync(() -> new Connector(tls).connect(member), BLOCKING);
         channels.put(member, channel);
         return channel;
-    }
-
-    private ManagedChannel connectChannel(URI member) {
-        try {
-            return Channels.connect(member, tls, CONNECT_TIMEOUT.toNanos());
-        } catch (IOException | InterruptedException | IllegalArgumentException e) {
-            throw unreachable(member, e);
-        }
-    }
-
-    static SourceException unreachable(URI member, Throwable cause) {
-        return SourceException.notSent("cannot reach " + member + ": " + cause.getMessage(), cause);
     }
 
     /** One call, with what its transport has seen of it. */
@@ -125,8 +96,10 @@ public final class GrpcTransport implements SourceTransport {
 
         CompletableFuture<R> send(Q request) {
             var headers = new Metadata();
-            headers.put(HAS_LEADER, "true");
-            if (!options.token().isEmpty()) headers.put(TOKEN, options.token());
+            options.sender()
+                    .metadata()
+                    .forEach((name, value) ->
+                            headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
             call.start(this, headers);
             // The response may make the tracer cancel the call, which is not thread-safe.
             synchronized (call) {
@@ -155,7 +128,7 @@ public final class GrpcTransport implements SourceTransport {
             }
             boolean timedOut = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
             // The connection may be dead without a reset. Its other calls go on.
-            if (timedOut && options.timeout().compareTo(CONNECT_TIMEOUT) >= 0) channel.shutdown();
+            if (timedOut && options.timeout().compareTo(Connector.TIMEOUT) >= 0) channel.shutdown();
             var reason = "cannot reach " + options.member() + ": " + (timedOut ? "context deadline exceeded" : text);
             result.completeExceptionally(
                     isSent
@@ -192,54 +165,23 @@ public final class GrpcTransport implements SourceTransport {
         return new StreamConnection(member, tls);
     }
 
-    /** Uses HTTP/1.1, because etcd takes all HTTP/2 on a port without TLS for gRPC. */
     @Override
     public CompletableFuture<List<String>> metrics(URI member, Predicate<String> filter) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return readMetrics(member, filter);
-                    } catch (IOException e) {
-                        throw unreachable(member, e);
+                        return new SourcePages(tls).metrics(member, filter);
+                    } catch (IOException | IllegalArgumentException e) {
+                        throw Connector.notSent(member.resolve("/metrics"), e);
                     }
                 },
                 BLOCKING);
-    }
-
-    private List<String> readMetrics(URI member, Predicate<String> filter) throws IOException {
-        var http = (HttpURLConnection) member.resolve("/metrics").toURL().openConnection(Proxy.NO_PROXY);
-        if (http instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(
-                    ((JdkSslContext) tls.builder().build()).context().getSocketFactory());
-        }
-        http.setInstanceFollowRedirects(false);
-        http.setRequestProperty("Connection", "close");
-        http.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
-        http.setReadTimeout((int) CONNECT_TIMEOUT.toMillis());
-        try (var page = new BufferedReader(new InputStreamReader(
-                ByteStreams.limit(http.getInputStream(), MAX_METRICS_BYTES), StandardCharsets.UTF_8))) {
-            var lines = new ArrayList<String>();
-            for (var line = page.readLine(); line != null; line = page.readLine()) {
-                if (filter.test(line)) lines.add(line);
-            }
-            return lines;
-        } finally {
-            http.disconnect();
-        }
     }
 
     @Override
-    public CompletableFuture<Boolean> acceptsConnections(URI member) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try (var socket = new Socket()) {
-                        socket.connect(Channels.address(member), (int) CONNECT_TIMEOUT.toMillis());
-                        return true;
-                    } catch (IOException down) {
-                        return false;
-                    }
-                },
-                BLOCKING);
+    public CompletableFuture<Void> connectWithoutCertificate(URI member) {
+        var connector = new Connector(new TlsOptions(tls.caFile(), null, null, false));
+        return CompletableFuture.runAsync(() -> connector.connect(member).shutdownNow(), BLOCKING);
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.actd.extensions.standby.source;
 
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.extension.StandbyStatus.SourceFailure;
 import io.grpc.Status.Code;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A call to the source has failed. */
+/** A call to the source has failed. Its {@link #kind} is all from which a guard may conclude anything. */
 public final class SourceException extends RuntimeException {
     /** How far the call has come. */
     public enum Progress {
@@ -16,28 +18,58 @@ public final class SourceException extends RuntimeException {
         ANSWERED
     }
 
+    private final SourceFailure kind;
     private final Progress progress;
     private final Code code;
 
-    private SourceException(Progress progress, Code code, String text, @Nullable Throwable cause) {
+    private SourceException(SourceFailure kind, Progress progress, Code code, String text, @Nullable Throwable cause) {
         super(text, cause, false, false);
+        this.kind = kind;
         this.progress = progress;
         this.code = code;
     }
 
-    /** Returns the failure to connect. */
+    /** Returns the failure to open a TCP connection. */
+    public static SourceException unreachable(String reason, @Nullable Throwable cause) {
+        return new SourceException(SourceFailure.UNREACHABLE, Progress.NOT_SENT, Code.UNAVAILABLE, reason, cause);
+    }
+
+    /** Returns the failure of a connection whose client certificate the source does not accept. */
+    public static SourceException certificateRejected(String reason) {
+        return new SourceException(SourceFailure.REJECTED, Progress.NOT_SENT, Code.UNAUTHENTICATED, reason, null);
+    }
+
+    /** Returns a failure to connect that lasts until the operator changes a flag or a file. */
+    public static SourceException misconfigured(String reason, Throwable cause) {
+        return new SourceException(SourceFailure.UNKNOWN, Progress.NOT_SENT, Code.FAILED_PRECONDITION, reason, cause);
+    }
+
+    /** Returns any other failure to connect. */
     public static SourceException notSent(String reason, @Nullable Throwable cause) {
-        return new SourceException(Progress.NOT_SENT, Code.UNAVAILABLE, reason, cause);
+        return new SourceException(SourceFailure.UNKNOWN, Progress.NOT_SENT, Code.UNAVAILABLE, reason, cause);
     }
 
     /** Returns the failure of a call that has timed out, or has lost its connection. */
     public static SourceException noResponse(String reason, @Nullable Throwable cause) {
-        return new SourceException(Progress.SENT, Code.UNAVAILABLE, reason, cause);
+        return new SourceException(SourceFailure.UNKNOWN, Progress.SENT, Code.UNAVAILABLE, reason, cause);
     }
 
     /** Returns the error with which the source has responded. */
     public static SourceException of(Code code, String text) {
-        return new SourceException(Progress.ANSWERED, code, text, null);
+        boolean isRejection = Stream.of(
+                        EtcdError.AUTH_FAILED,
+                        EtcdError.NO_PASSWORD_USER,
+                        EtcdError.USER_EMPTY,
+                        EtcdError.USER_NOT_FOUND,
+                        EtcdError.PERMISSION_DENIED)
+                .anyMatch(error -> matches(text, error));
+        var kind = isRejection ? SourceFailure.REJECTED : SourceFailure.UNKNOWN;
+        return new SourceException(kind, Progress.ANSWERED, code, text, null);
+    }
+
+    /** Returns what the failure shows about the source. It is never {@code NONE}. */
+    public SourceFailure kind() {
+        return kind;
     }
 
     public Progress progress() {
@@ -55,8 +87,12 @@ public final class SourceException extends RuntimeException {
 
     /** Returns whether the source has responded with this error, which etcd's protocol identifies by its text. */
     public boolean is(EtcdError error) {
+        return matches(text(), error);
+    }
+
+    private static boolean matches(String text, EtcdError error) {
         // Some releases of etcd do not translate the errors of their maintenance service.
-        return text().replaceFirst("^auth: ", "etcdserver: ").equals(error.text());
+        return text.replaceFirst("^auth: ", "etcdserver: ").equals(error.text());
     }
 
     /** Returns whether the same call may succeed later, or at another member. */
@@ -69,11 +105,8 @@ public final class SourceException extends RuntimeException {
         return is(EtcdError.INVALID_AUTH_TOKEN) || is(EtcdError.AUTH_OLD_REVISION) || is(EtcdError.USER_EMPTY);
     }
 
-    /** Returns whether the source does not accept the credentials of the standby, or their user lacks the root role. */
-    public boolean isRejection() {
-        return is(EtcdError.AUTH_FAILED)
-                || is(EtcdError.NO_PASSWORD_USER)
-                || is(EtcdError.USER_EMPTY)
-                || is(EtcdError.PERMISSION_DENIED);
+    /** Returns whether the source has refused the call's user, so that its other members would do the same. */
+    public boolean rejectsUser() {
+        return kind == SourceFailure.REJECTED && progress == Progress.ANSWERED;
     }
 }

@@ -18,11 +18,10 @@ public interface SourceTransport extends AutoCloseable {
     /**
      * Where and how a call is made.
      *
-     * @param token empty for none
      * @param timeout includes the time for connecting
      * @param mayReceive gets the number of bytes that have arrived so far, and returns false to end the call
      */
-    record Options(URI member, String token, Duration timeout, LongPredicate mayReceive) {}
+    record Options(URI member, Sender sender, Duration timeout, LongPredicate mayReceive) {}
 
     /** Sends one request, and returns the only response. A member without a leader refuses it. */
     <Q extends Message, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, Options options);
@@ -33,20 +32,16 @@ public interface SourceTransport extends AutoCloseable {
     /** Returns those lines of a member's page {@code /metrics} that the filter accepts. */
     CompletableFuture<List<String>> metrics(URI member, Predicate<String> filter);
 
-    /** Returns whether anything listens at the address of a member. The future does not fail. */
-    CompletableFuture<Boolean> acceptsConnections(URI member);
+    /** Completes if a member accepts a connection that has no client certificate. */
+    CompletableFuture<Void> connectWithoutCertificate(URI member);
 
     @Override
     void close();
 
     /** A connection that only its own streams use. Closing it cancels them. */
     interface Connection extends AutoCloseable {
-        /**
-         * Starts a call.
-         *
-         * @param token empty for none
-         */
-        Stream open(MethodDescriptor<?, ?> method, String token);
+        /** Starts a call. */
+        Stream open(MethodDescriptor<?, ?> method, Sender sender);
 
         @Override
         void close();

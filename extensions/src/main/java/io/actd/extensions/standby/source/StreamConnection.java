@@ -87,30 +87,29 @@ final class StreamConnection implements SourceTransport.Connection {
             var connecting = new Bootstrap()
                     .group(loop)
                     .channel(NioSocketChannel.class)
-                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) GrpcTransport.CONNECT_TIMEOUT.toMillis())
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Connector.TIMEOUT.toMillis())
                     .handler(initializer)
                     .connect(address)
                     .awaitUninterruptibly();
-            if (!connecting.isSuccess()) throw GrpcTransport.unreachable(member, connecting.cause());
+            if (!connecting.isSuccess()) throw Connector.notSent(member, connecting.cause());
             // Only the windows of the streams limit the source, so that one that waits does not block the others.
             connecting.channel().writeAndFlush(new DefaultHttp2WindowUpdateFrame(1 << 30));
             return connecting.channel();
         } catch (IOException | IllegalArgumentException e) {
-            throw GrpcTransport.unreachable(member, e);
+            throw Connector.notSent(member, e);
         }
     }
 
     @Override
-    public SourceTransport.Stream open(MethodDescriptor<?, ?> method, String token) {
+    public SourceTransport.Stream open(MethodDescriptor<?, ?> method, Sender sender) {
         var headers = new DefaultHttp2Headers()
                 .method("POST")
                 .scheme(member.getScheme())
                 .authority(member.getAuthority())
                 .path("/" + method.getFullMethodName())
                 .set("content-type", "application/grpc")
-                .set("te", "trailers")
-                .set("hasleader", "true");
-        if (!token.isEmpty()) headers.set("token", token);
+                .set("te", "trailers");
+        sender.metadata().forEach(headers::set);
         var stream = new ResponseStream(headers);
         connected.whenCompleteAsync(
                 (channel, unreachable) -> {
@@ -163,7 +162,7 @@ final class StreamConnection implements SourceTransport.Connection {
                     .open();
             opening.addListener(done -> {
                 if (!opening.isSuccess()) {
-                    end(GrpcTransport.unreachable(member, Objects.requireNonNullElse(failure, opening.cause())));
+                    end(Connector.notSent(member, Objects.requireNonNullElse(failure, opening.cause())));
                     return;
                 }
                 channel = opening.getNow();

@@ -415,6 +415,11 @@ public final class Host {
                 List.of(new StandbyExtension(given -> transport.get(), engine -> MemberInstance::openBackend)));
     }
 
+    /** Starts later processes with the standby's extension too, which has a fenced source refuse reads. */
+    public void runAsSource() {
+        flagTable = FlagTable.load(Extensions.ALL);
+    }
+
     boolean isStandby() {
         return !standbyFlags.isEmpty();
     }

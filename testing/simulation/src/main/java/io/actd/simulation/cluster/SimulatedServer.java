@@ -1,5 +1,8 @@
 package io.actd.simulation.cluster;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.config.ApiExtensions;
@@ -35,6 +38,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The adapter in front of a member's {@link RequestProcessor}, in place of the gRPC server. Each call has a connection
@@ -47,6 +51,7 @@ public final class SimulatedServer {
     private final Materializer materializer;
     private final RpcMethods methods;
     private final RequestProcessor processor;
+    private final Multiset<String> unaryCalls = TreeMultiset.create();
 
     SimulatedServer(
             VirtualProcess process,
@@ -63,7 +68,12 @@ public final class SimulatedServer {
                 member,
                 settings,
                 new PlainPasswords(),
-                new RequestMetrics() {},
+                new RequestMetrics() {
+                    @Override
+                    public void recordClientRequest(boolean stream, @Nullable String clientApiVersion) {
+                        if (!stream) unaryCalls.add(Objects.requireNonNullElse(clientApiVersion, "unknown"));
+                    }
+                },
                 extensions.callListeners());
     }
 
@@ -74,6 +84,11 @@ public final class SimulatedServer {
 
     RequestProcessor processor() {
         return processor;
+    }
+
+    /** Returns the {@code client-api-version} of each unary call so far. */
+    public Multiset<String> unaryCalls() {
+        return ImmutableMultiset.copyOf(unaryCalls);
     }
 
     /** Returns how many tasks wait in the scheduler. */
@@ -98,10 +113,10 @@ public final class SimulatedServer {
         var method = method(name.getService().getFullName(), name.getName());
         var caller = new Caller(
                 origin(cancelled),
-                new Caller.Credentials.Trusted(request.user()),
+                request.credentials(),
                 request.clientType(),
                 false,
-                null,
+                request.apiVersion(),
                 null,
                 request.requestId(),
                 process.nanoTime() + timeoutNanos,
