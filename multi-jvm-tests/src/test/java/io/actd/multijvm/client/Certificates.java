@@ -16,7 +16,9 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
-/** A CA with certificates for members on 127.0.0.1 and for the user {@code root}, created once per JVM. */
+/**
+ * A CA with certificates for members on 127.0.0.1 and for the users {@code root} and {@code bob}, created once per JVM.
+ */
 public final class Certificates {
     private static final Path DIRECTORY = issue();
 
@@ -33,6 +35,8 @@ public final class Certificates {
             var ca = new TestCa(directory, "ca.crt");
             ca.issue("member", "member", "127.0.0.1");
             ca.issue("root", "root");
+            ca.issue("bob", "bob");
+            ca.revoke("root.crl", 3);
             return directory;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -52,10 +56,24 @@ public final class Certificates {
 
     /** The flags with which a standby trusts its source, and authenticates as {@code root}. */
     public static List<String> standbyFlags() {
+        return clientFlags("--standby-", "root");
+    }
+
+    /** The flags with which etcdctl or actdctl trusts the members, and authenticates as this user. */
+    public static String toolFlags(String user) {
+        return String.join(" ", clientFlags("--", user));
+    }
+
+    private static List<String> clientFlags(String prefix, String user) {
         return List.of(
-                "--standby-cacert=" + file("ca.crt"),
-                "--standby-cert=" + file("root.crt"),
-                "--standby-key=" + file("root.key"));
+                prefix + "cacert=" + file("ca.crt"),
+                prefix + "cert=" + file(user + ".crt"),
+                prefix + "key=" + file(user + ".key"));
+    }
+
+    /** A revocation list that has the certificate of {@code root}. */
+    public static File revocationOfRoot() {
+        return file("root.crl");
     }
 
     /** Makes a client trust the members and authenticate as {@code root}. */

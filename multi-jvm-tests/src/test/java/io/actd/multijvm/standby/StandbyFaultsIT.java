@@ -44,7 +44,7 @@ class StandbyFaultsIT extends StandbyTestBase {
         try (var link = new TcpProxy(urls(source))) {
             etcd.put("a", "old");
             var snapshot = snapshot(etcd);
-            startStandby(1, "--standby-of=" + link.url(), "--standby-hash-interval=2s");
+            startStandby(1, "--standby-of=" + via(link), "--standby-hash-interval=2s");
             etcd.put("a", "1");
             etcd.put("b", "1");
 
@@ -83,7 +83,7 @@ class StandbyFaultsIT extends StandbyTestBase {
             actd.put("a", "1");
             actd.put("a", "2");
             var snapshot = snapshot(actd);
-            var copy = startStandby(1, "--standby-of=" + link.url(), "--standby-hash-interval=2s");
+            var copy = startStandby(1, "--standby-of=" + via(link), "--standby-hash-interval=2s");
             awaitEqualContents();
             restoreSource(snapshot, "");
             awaitEqualContents();
@@ -128,6 +128,7 @@ class StandbyFaultsIT extends StandbyTestBase {
 
     @Test
     void managedStandbyCrashesWhileItDiscardsItsData_isSeededAgain() {
+        withoutSecurity();
         var etcd = startSource(ServerUnderTest.ETCD, 1);
         etcd.put("a", "1");
         var configs = servers.configureCluster(ServerUnderTest.ACTD, 3);
@@ -198,7 +199,7 @@ class StandbyFaultsIT extends StandbyTestBase {
                 var client = etcd.connect()) {
             link.get().shape(Duration.ofMillis(30), 500_000);
             fill(client, 100, 100, 3000);
-            var actd = startStandby(1, "--standby-of=" + proxy.url());
+            var actd = startStandby(1, "--standby-of=" + via(proxy));
             actd.log().await("downloading a snapshot of the source: ", Await.TIMEOUT);
             fill(client, 100, 100, 10_000); // this revision takes longer than any timeout
             awaitEqualContents();
@@ -277,7 +278,7 @@ class StandbyFaultsIT extends StandbyTestBase {
     }
 
     private static double metric(ServerProcess member, String name) {
-        return succeeds("curl -s " + member.config().clientUrl() + "/metrics")
+        return succeeds(curl(member, "/metrics"))
                 .lines()
                 .filter(line -> line.startsWith(name + " "))
                 .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))

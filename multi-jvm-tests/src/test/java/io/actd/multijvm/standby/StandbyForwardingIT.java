@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.client.DuplexStream;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
@@ -26,7 +28,6 @@ import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -51,12 +52,12 @@ class StandbyForwardingIT extends StandbyTestBase {
             fails("with a request ID, a TTL", actdctl(actd, "put --ttl=8s a 1"));
             fails("does not forward this kind of request", etcdctl(actd, "role add reader"));
 
-            var stayer = lockers.start(etcd.endpoint());
-            lockers.start(actd.endpoint());
+            var stayer = lockers.start(urls(source));
+            lockers.start(urls(standby));
             lockers.awaitRounds();
-            fails("such as of \"lock/", () -> change(actd, Action.PROMOTE));
+            fails("calls just now", () -> change(actd, Action.PROMOTE));
             stayer.stop(); // etcd counts its waiting Lock calls as watch streams
-            lockers.start(actd.endpoint());
+            lockers.start(urls(standby));
             lockers.awaitRounds();
             try (var watch = old.watch();
                     var renewals = DuplexStream.open(old.channel(), LeaseGrpc.getLeaseKeepAliveMethod())) {
@@ -77,14 +78,14 @@ class StandbyForwardingIT extends StandbyTestBase {
 
     @Test
     void callerGivesUpItsForwardedLock_keyIsDeleted() throws IOException {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        var etcd = startSourceWithoutUsers();
         var responses = new TcpProxy.Link();
         try (var proxy = new TcpProxy(
                         urls(source), socket -> Optional.of(new TcpProxy.Route(new TcpProxy.Link(), responses)));
                 var old = etcd.connect()) {
             putLeased(old, "lock/holder", 7, 600);
             putLeased(old, "session", 8, 600);
-            standby = Members.start(servers, configureStandby(1, SMALL_HEAP, FORWARD, "--standby-of=" + proxy.url()));
+            standby = Members.start(servers, configureStandby(1, SMALL_HEAP, FORWARD, "--standby-of=" + via(proxy)));
             awaitEqualContents();
             try (var client = standby.member(0).connect()) {
                 client.put("a", "1");
@@ -100,6 +101,13 @@ class StandbyForwardingIT extends StandbyTestBase {
                 Await.until("an empty queue", () -> old.get("lock/8").getCount() == 0);
             }
         }
+    }
+
+    /** With authentication, the standby would first ask whether the user of a certificate is still root. */
+    private ServerProcess startSourceWithoutUsers() {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        succeeds(etcdctl(etcd, "auth disable"));
+        return etcd;
     }
 
     private void assertSameResults(EtcdClient old, EtcdClient client) {
@@ -133,34 +141,20 @@ class StandbyForwardingIT extends StandbyTestBase {
     }
 
     @Test
-    void userWritesThroughTheStandby_hasOnlyItsCurrentPermissions() throws IOException {
-        var etcd = startSource(ServerUnderTest.ETCD, 1, "--bcrypt-cost=4", "--auth-token-ttl=2");
+    void userWritesThroughTheStandby_isJudgedByTheSource() {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        var actd = startStandby(1, FORWARD);
+        try (var old = etcd.connect()) {
+            putLeased(old, "secret", 7, 600);
+        }
         for (var command : List.of(
-                "user add root:pw",
-                "user grant-role root root",
                 "user add ann:pw",
+                "user add bob --no-password",
                 "role add app",
                 "role grant-permission app readwrite app/ --prefix",
+                "user grant-role bob app",
                 "user grant-role ann app")) {
             succeeds(etcdctl(etcd, command));
-        }
-        var file = Files.writeString(servers.newDirectory().resolve("password"), "pw");
-        var actd = startStandby(1, FORWARD, "--standby-user=root", "--standby-password-file=" + file);
-        try (var old = etcd.connect();
-                var stranger = actd.connect()) {
-            // The user may write the first keys of this lease, which is all that a call is checked for at first.
-            putLeased(old, "secret", 7, 600);
-            for (int i = 0; i < 100; i++) {
-                old.call(
-                        KVGrpc.getPutMethod(),
-                        PutRequest.newBuilder()
-                                .setKey(bytes("app/" + i))
-                                .setLease(7)
-                                .build());
-            }
-            stranger.put("a", "1");
-            succeeds(etcdctl(etcd, "auth enable"));
-            fails("user name is empty", () -> stranger.put("a", "2"));
         }
         succeeds(etcdctl(actd, "--user=ann:pw put app/a 1"));
         for (var command : List.of(
@@ -174,19 +168,26 @@ class StandbyForwardingIT extends StandbyTestBase {
             fails("permission denied", etcdctl(actd, "--user=ann:pw " + command));
         }
         succeeds(etcdctl(actd, "--user=ann:pw lock app/lock true"));
-        succeeds(etcdctl(etcd, "--user=root:pw user revoke-role ann app"));
+
+        var withCertificate = Certificates.toolFlags("bob");
+        succeeds(etcdctl(actd, withCertificate + " get app/a"));
+        fails("has only a certificate", etcdctl(actd, withCertificate + " put app/a 2"));
+        succeeds(etcdctl(etcd, "user grant-role bob root"));
+        succeeds(etcdctl(actd, withCertificate + " put b 1"));
+
+        succeeds(etcdctl(etcd, "user revoke-role ann app"));
         fails("permission denied", etcdctl(actd, "--user=ann:pw put app/a 2"));
-        assertEquals("1\n", succeeds(etcdctl(etcd, "--user=root:pw get --print-value-only app/a")));
+        assertEquals("1", etcd.get("app/a"));
     }
 
     @Test
     void responseIsLostOrTooLarge_writeIsAppliedOnce() throws IOException {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        var etcd = startSourceWithoutUsers();
         var responses = new TcpProxy.Link();
         try (var proxy = new TcpProxy(
                         urls(source), socket -> Optional.of(new TcpProxy.Route(new TcpProxy.Link(), responses)));
                 var old = etcd.connect()) {
-            standby = Members.start(servers, configureStandby(1, SMALL_HEAP, FORWARD, "--standby-of=" + proxy.url()));
+            standby = Members.start(servers, configureStandby(1, SMALL_HEAP, FORWARD, "--standby-of=" + via(proxy)));
             awaitEqualContents();
             try (var client = standby.member(0).connect()) {
                 client.put("a", "1");

@@ -59,7 +59,7 @@ class StandbyHistoriesIT extends StandbyTestBase {
         System.err.println("-Dfaults.seed=" + SEED);
         var random = new Random(SEED);
         int rounds = SCALE * TestSize.of(release == ServerUnderTest.ETCD ? 2 : 1, 4);
-        startSource(release, 3, "--bcrypt-cost=4");
+        startSource(release, 3);
         try (var writers = Executors.newCachedThreadPool()) {
             try {
                 for (var member : source.members()) {
@@ -111,7 +111,7 @@ class StandbyHistoriesIT extends StandbyTestBase {
             }
             putLeased(client, "written by actd", 1, 3600);
         }
-        var etcd = servers.configureCluster(release, 1).getFirst();
+        var etcd = configure(release, 1).getFirst();
         restore(snapshot(actd), etcd, "");
         source = Members.start(servers, List.of(etcd));
         awaitEqualContents();
@@ -131,7 +131,7 @@ class StandbyHistoriesIT extends StandbyTestBase {
     }
 
     private void write(ServerProcess member, Random random) {
-        try (var client = EtcdClient.connect(member.endpoint(), Duration.ofSeconds(2))) {
+        try (var client = EtcdClient.connect(member.config().clientUrl(), Duration.ofSeconds(2))) {
             while (!Thread.currentThread().isInterrupted()) {
                 try {
                     send(client, random);

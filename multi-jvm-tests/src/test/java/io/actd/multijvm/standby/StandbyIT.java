@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
-import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
@@ -52,8 +50,6 @@ class StandbyIT extends StandbyTestBase {
                 var leaves = renewals.scheduleWithFixedDelay(() -> old.keepAliveOnce(2), 0, 200, TimeUnit.MILLISECONDS);
                 fails("write to its source " + urls(source), () -> client.put("a", "b"));
                 fails("is a standby", etcdctl(actd, "lease keep-alive --once 1"));
-                assertContains(
-                        "\"grpc_code\":9", succeeds("curl -s -d {\"ID\":1} " + urls(standby) + "/v3/lease/keepalive"));
                 awaitEqualContents();
                 awaitStatus("equal hashes", status -> status.getState().getVerifiedRevision() > 0);
                 assertContains("Lag:      0 revisions", succeeds(actdctl(actd, "standby status")));
@@ -89,7 +85,7 @@ class StandbyIT extends StandbyTestBase {
     }
 
     private void assertMetricsOfTheAlertsExist() throws IOException {
-        var metrics = succeeds("curl -s " + urls(standby) + "/metrics");
+        var metrics = succeeds(curl(standby.member(0), "/metrics"));
         assertContains("actd_standby_phase{phase=\"following\"} 1", metrics);
         var names = Pattern.compile("actd_standby_\\w+")
                 .matcher(Files.readString(Path.of("../deploy/helm/actd/monitoring/alerts.yaml")))
@@ -100,8 +96,9 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    void sourceWithUsers_needsRootAndItsUsersApply() throws IOException {
-        var etcd = startSource(ServerUnderTest.ETCD, 1, "--bcrypt-cost=4", "--auth-token-ttl=2");
+    void sourceWithOnlyPasswords_needsRootAndItsUsersApply() throws IOException {
+        withoutSecurity();
+        var etcd = startSource(ServerUnderTest.ETCD, 1, "--auth-token-ttl=2");
         for (var command : List.of(
                 "put a 1",
                 "user add root:pw",
@@ -131,7 +128,7 @@ class StandbyIT extends StandbyTestBase {
         for (var command : List.of("user delete ann", "user add bob:other", "user grant-role bob all", "put a 2")) {
             succeeds(etcdctl(etcd, "--user=root:pw " + command));
         }
-        awaitSuccess(etcdctl(actd, "--user=bob:other get a"));
+        succeeds(etcdctl(actd, "--user=bob:other get a"));
         fails("authentication failed", etcdctl(actd, "--user=ann:pw get a"));
 
         var passwd = etcdctl(etcd, "--user=root:pw user passwd root --interactive=false");
@@ -139,8 +136,7 @@ class StandbyIT extends StandbyTestBase {
                 0,
                 ExternalCommand.run(List.of(passwd.split(" ")), Map.of(), "new\n")
                         .exitCode());
-        Await.pollSlowly("the refusal", () -> Optional.of(run(actdctl(actd, "--user=bob:other get a --consistency=s")))
-                .filter(result -> result.all().contains("the source rejects its credentials")));
+        awaitFailure("the source rejects its credentials", actdctl(actd, "--user=bob:other get a --consistency=s"));
         fails("standby-users-outdated", actdctl(actd, "--user=root:pw doctor"));
         fails("the source works", actdctl(actd, "--user=root:pw standby promote --force"));
         Files.writeString(file, "new");
@@ -151,7 +147,8 @@ class StandbyIT extends StandbyTestBase {
 
     @Test
     void sourceLacksTheRequiredAuthentication_isReportedUntilItIsEnabled() throws IOException {
-        var etcd = startSource(ServerUnderTest.ETCD, 1, "--bcrypt-cost=4");
+        withoutSecurity();
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
         var file = Files.writeString(servers.newDirectory().resolve("password"), "pw");
         String[] flags = {"--root-password-file=" + file, "--standby-user=root", "--standby-password-file=" + file};
         var actd = startStandby(1, flags);
@@ -166,39 +163,30 @@ class StandbyIT extends StandbyTestBase {
         awaitSuccess(actdctl(actd, "--user=root:pw standby status"));
     }
 
-    private static void awaitSuccess(String line) {
-        Await.pollSlowly(line, () -> Optional.of(run(line)).filter(result -> result.exitCode() == 0));
-    }
-
     private void assertFirstStartFails(String expected, String... flags) {
-        var member = servers.launch(configureStandby(1, Map.of(), flags).getFirst());
-        assertFalse(member.awaitReadyOrExit());
-        assertContains(expected, member.log().tail(5));
-        assertFalse(Files.exists(member.config().walDir()));
+        assertStartFails(expected, configureStandby(1, Map.of(), flags).getFirst());
     }
 
     @Test
-    void sourceWithMutualTls_isFollowedOnlyWithItsCa() {
-        var plain = servers.configure(ServerUnderTest.ETCD);
-        source = Members.start(
-                servers,
-                List.of(plain.at(new ServerConfig.Address(
-                        "127.0.0.1", plain.clientPort(), plain.peerPort(), plain.peerPort(), true))));
-        assertFirstStartFails("--standby-cacert");
-        var actd = startStandby(1, Certificates.standbyFlags().toArray(String[]::new));
-        source.member(0).put("a", "1");
-        assertEquals("1", actd.get("a"));
+    void firstStartWithoutTheSourcesCa_failsAndLeavesAnOrdinaryCluster() {
+        startSource(ServerUnderTest.ETCD, 1);
+        var config = configure(ServerUnderTest.ACTD, 1).getFirst();
+        assertStartFails("--standby-cacert", config.with("--standby-of=" + urls(source)));
+        servers.launch(config).awaitReady().put("a", "1");
     }
 
     @Test
     void bothSidesHaveTheDefaultPeerUrl_standbyFollows() {
+        withoutSecurity();
         String[] flags = {
             "--name=default",
             "--initial-advertise-peer-urls=http://localhost:2380",
             "--initial-cluster=default=http://localhost:2380"
         };
         startSource(ServerUnderTest.ETCD, 1, flags).put("a", "1");
-        assertEquals("1", startStandby(1, flags).get("a"));
+        var actd = startStandby(1, flags);
+        assertEquals("1", actd.get("a"));
+        assertContains("\"grpc_code\":9", succeeds(curl(actd, "/v3/lease/keepalive -d {\"ID\":1}")));
     }
 
     @Test
@@ -209,6 +197,11 @@ class StandbyIT extends StandbyTestBase {
         succeeds(actdctl(first, "put --ttl=8s expires 1"));
         change(second, Action.PROMOTE);
         fails("corrupt", () -> first.put("a", "lost"));
+        fails("a standby has fenced this cluster", () -> {
+            try (var client = first.connect()) {
+                client.get("a");
+            }
+        });
         fails("the fence of a standby", actdctl(first, "doctor"));
         second.put("a", "2");
         try (var client = second.connect()) {
@@ -218,11 +211,11 @@ class StandbyIT extends StandbyTestBase {
         first.terminate();
         change(second, Action.FINISH);
 
-        first.relaunch(first.config().with("--standby-of=" + urls(standby)));
+        source = standby;
+        first.relaunch(first.config().in(first.config().initialCluster(), first.name(), standbyFlags()));
         assertFalse(first.awaitReadyOrExit());
         assertContains("belongs to a cluster that is not a standby", first.log().tail(10));
         Servers.delete(first.config().dataDir());
-        source = standby;
         var back = startStandby(List.of(first.config()));
         awaitEqualContents();
         change(back, Action.PROMOTE);
@@ -236,7 +229,7 @@ class StandbyIT extends StandbyTestBase {
         etcd.put("app/a", "seeded");
         var actd = startStandby(1);
         var backup = servers.newDirectory();
-        var restored = servers.configureCluster(ServerUnderTest.ACTD, 1).getFirst();
+        var restored = configure(ServerUnderTest.ACTD, 1).getFirst();
         try (var recorder = new ExternalMember(
                 List.of(actdctl(actd, "backup run " + backup).split(" ")),
                 Map.of(),

@@ -3,6 +3,7 @@ package io.actd.multijvm.standby;
 import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
@@ -17,10 +19,13 @@ import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleGetRequest;
 import io.actd.protocol.api.AuthRoleListRequest;
+import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserGetRequest;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
 import io.actd.protocol.api.AuthUserListRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
@@ -37,6 +42,7 @@ import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.protocol.extension.StandbyStatus;
 import io.actd.testkit.Etcd;
+import io.actd.testkit.TcpProxy;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,10 +53,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 
-/** A source and its standby, as real processes. */
+/**
+ * A source and its standby, as real processes. By default, both require client certificates, and the source has
+ * authentication. The standby and the clients have the certificate of {@code root}.
+ */
 abstract class StandbyTestBase {
     static final Map<String, String> SMALL_HEAP =
             Map.of("ACTD_JAVA_OPTS", "-Xmx128m -XX:MaxDirectMemorySize=64m -XX:TieredStopAtLevel=1");
@@ -60,6 +70,8 @@ abstract class StandbyTestBase {
 
     Members<ServerProcess> source;
     Members<ServerProcess> standby;
+
+    private boolean isSecure = true;
 
     /** All that a standby copies. */
     record Contents(long revision, long compactedRevision, int hash, Map<Long, String> leases, List<Object> users) {
@@ -110,9 +122,36 @@ abstract class StandbyTestBase {
         }
     }
 
+    /** Has all later servers of this test run without TLS and without authentication. */
+    void withoutSecurity() {
+        isSecure = false;
+    }
+
+    List<ServerConfig> configure(ServerUnderTest program, int size, String... flags) {
+        var members = servers.configureCluster(program, size).stream()
+                .map(plain -> plain.at(new ServerConfig.Address(
+                        "127.0.0.1", plain.clientPort(), plain.peerPort(), plain.peerPort(), isSecure)));
+        return ServerConfig.cluster(members.toList(), flags);
+    }
+
     ServerProcess startSource(ServerUnderTest program, int size, String... flags) {
-        source = Members.start(servers, servers.configureCluster(program, size, flags));
+        source = Members.start(servers, configure(program, size, ObjectArrays.concat("--bcrypt-cost=4", flags)));
+        if (isSecure) enableAuthentication(source.member(0));
         return source.member(0);
+    }
+
+    private static void enableAuthentication(ServerProcess member) {
+        var root = AuthUserAddRequest.newBuilder().setName("root");
+        root.getOptionsBuilder().setNoPassword(true);
+        member.callUntilDone(AuthGrpc.getUserAddMethod(), root.build(), "already exists");
+        var grant = AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root");
+        member.callUntilDone(AuthGrpc.getUserGrantRoleMethod(), grant.build());
+        member.callUntilDone(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+    }
+
+    /** Returns the URL at which the standby reaches the source through a proxy. */
+    String via(TcpProxy proxy) {
+        return isSecure ? proxy.url().replace("http:", "https:") : proxy.url();
     }
 
     static String urls(Members<ServerProcess> cluster) {
@@ -121,12 +160,22 @@ abstract class StandbyTestBase {
                 .collect(Collectors.joining(","));
     }
 
+    /** Returns the flags with which a member follows the source. */
+    String[] standbyFlags() {
+        var credentials = isSecure ? Certificates.standbyFlags().stream() : Stream.<String>empty();
+        return Stream.concat(Stream.of("--standby-of=" + urls(source)), credentials)
+                .toArray(String[]::new);
+    }
+
+    void assertStartFails(String expected, ServerConfig config) {
+        var member = servers.launch(config);
+        assertFalse(member.awaitReadyOrExit());
+        assertContains(expected, member.log().tail(10));
+    }
+
     /** Returns the settings of a standby of the source. A later flag overrides an earlier one. */
     List<ServerConfig> configureStandby(int size, Map<String, String> environment, String... flags) {
-        return servers
-                .configureCluster(
-                        ServerUnderTest.ACTD, size, ObjectArrays.concat("--standby-of=" + urls(source), flags))
-                .stream()
+        return configure(ServerUnderTest.ACTD, size, ObjectArrays.concat(standbyFlags(), flags, String.class)).stream()
                 .map(config -> config.withEnvironment(environment))
                 .toList();
     }
@@ -191,6 +240,15 @@ abstract class StandbyTestBase {
         assertContains(expected, result.all());
     }
 
+    static void awaitSuccess(String line) {
+        Await.pollSlowly(line, () -> Optional.of(run(line)).filter(result -> result.exitCode() == 0));
+    }
+
+    static void awaitFailure(String expected, String line) {
+        Await.pollSlowly(
+                line, () -> Optional.of(run(line)).filter(result -> result.all().contains(expected)));
+    }
+
     static void fails(String expected, Executable call) {
         assertContains(
                 expected, assertThrows(StatusRuntimeException.class, call).getMessage());
@@ -201,11 +259,23 @@ abstract class StandbyTestBase {
     }
 
     static String actdctl(ServerProcess member, String arguments) {
-        return "../bin/actdctl --endpoints=" + member.endpoint() + " " + arguments;
+        return "../bin/actdctl " + connection(member) + " " + arguments;
     }
 
     static String etcdctl(ServerProcess member, String arguments) {
-        return Etcd.binary("etcdctl") + " --endpoints=" + member.endpoint() + " " + arguments;
+        return Etcd.binary("etcdctl") + " " + connection(member) + " " + arguments;
+    }
+
+    private static String connection(ServerProcess member) {
+        var config = member.config();
+        return "--endpoints=" + config.clientUrl()
+                + (config.address().tls() ? " " + Certificates.toolFlags("root") : "");
+    }
+
+    static String curl(ServerProcess member, String path) {
+        var flags =
+                member.config().address().tls() ? Certificates.toolFlags("root").replace('=', ' ') + " " : "";
+        return "curl -s " + flags + member.config().clientUrl() + path;
     }
 
     static String change(ServerProcess member, Action action) {
