@@ -158,6 +158,7 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
                     .thenApply(Optional::of);
         }
         if (isAlwaysServed(method, call) || isMaintenance(method, call)) return null;
+        requireProtection(member.get()); // the call may have waited for users that no longer protect the copy
         return route(call, member.get());
     }
 
