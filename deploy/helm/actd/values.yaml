@@ -93,6 +93,18 @@ auth:
   # A Secret with root's password under the key "password". Empty: generated once. Set it if you deploy with helm template.
   existingSecret: ""
 
+# A new release follows a running etcd or actd, its source, until it takes over. If the source has authentication, set auth.enabled,
+# and put the password of the source's root in auth.existingSecret.
+standby:
+  # The client URLs of all members of the source. Empty: an ordinary cluster.
+  endpoints: []
+  # Lets clients move to this release before it takes over.
+  forwardWrites: false
+  # A Secret with the source's CA under the key ca.crt, and a client certificate for it under tls.crt and tls.key.
+  existingSecret: ""
+  # If false, that Secret needs only ca.crt.
+  clientCertificate: true
+
 # Kubernetes does not allow changing these for an existing StatefulSet.
 persistence:
   size: 10Gi

@@ -51,6 +51,26 @@ key-file: /etc/actd/client-tls/tls.key
 trusted-ca-file: /etc/actd/client-tls/ca.crt
 client-cert-auth: true
 {{- end }}
+{{- with include "actd.standby" . | fromYaml }}
+standby-of: {{ join "," .endpoints | quote }}
+standby-forward-writes: {{ .forwardWrites | default false }}
+{{- if .existingSecret }}
+standby-cacert: /etc/actd/standby-tls/ca.crt
+{{- if .clientCertificate }}
+standby-cert: /etc/actd/standby-tls/tls.crt
+standby-key: /etc/actd/standby-tls/tls.key
+{{- end }}
+{{- end }}
+{{- if $.Values.auth.enabled }}
+standby-user: root
+standby-password-file: /etc/actd/root/password
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The values of the standby as YAML; empty if they name no source. With --reuse-values, an older release has none of them. */}}
+{{- define "actd.standby" -}}
+{{ if (.Values.standby).endpoints }}{{ toYaml .Values.standby }}{{ end }}
 {{- end }}
 
 {{/* Takes the value of a flag. Without toJson, a large number would get an exponent. */}}

@@ -1,6 +1,7 @@
 {{- $name := include "actd.fullname" . }}
 {{- $member := list . "member" }}
 {{- $zoneSource := include "actd.zoneSource" . }}
+{{- $standbyTls := (include "actd.standby" . | fromYaml).existingSecret }}
 {{- $peerTls := include "actd.tlsSecret" (list . "peer") -}}
 apiVersion: v1
 kind: ConfigMap
@@ -107,6 +108,9 @@ spec:
             {{- if $peerTls }}
             - {name: peer-tls, mountPath: /etc/actd/peer-tls, readOnly: true}
             {{- end }}
+            {{- if $standbyTls }}
+            - {name: standby-tls, mountPath: /etc/actd/standby-tls, readOnly: true}
+            {{- end }}
             {{- include "actd.clientMounts" . | nindent 12 }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
         {{- include "actd.extraContainers" (list . .Values.sidecars) | nindent 8 }}
@@ -117,6 +121,10 @@ spec:
         {{- end }}
         {{- if $peerTls }}
         - {name: peer-tls, secret: {secretName: {{ quote $peerTls }}}}
+        {{- end }}
+        {{- if $standbyTls }}
+        # The Secret may be deleted together with the source, and a finished standby starts without it.
+        - {name: standby-tls, secret: {secretName: {{ quote $standbyTls }}, optional: true}}
         {{- end }}
         {{- if eq $zoneSource "node" }}
         - name: api

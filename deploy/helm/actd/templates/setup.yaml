@@ -7,6 +7,15 @@
 {{- join " " $names }}
 {{- end }}
 
+{{- /* Not empty if this upgrade takes the source away from running members. */}}
+{{- define "actd.removesSource" -}}
+{{- $current := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "actd.fullname" .) | dig "spec" dict }}
+{{- $variable := include "actd.variable" "standby-of" | quote }}
+{{- $had := and $current.replicas (contains $variable (toJson $current.template)) }}
+{{- $has := or (include "actd.standby" .) (get .Values.flags "standby-of") (contains $variable (toJson .Values.extraEnv)) }}
+{{- if and $had (not $has) }}true{{ end }}
+{{- end }}
+
 {{- /* Takes (list $ SCRIPT ARGUMENTS). */}}
 {{- define "actd.setupPod" -}}
 {{- $script := index . 1 }}
@@ -56,6 +65,24 @@ spec:
   # Giving up would leave a cluster that starts late with its old settings.
   backoffLimit: 2147483647
   template: {{- $pod | nindent 4 }}
+{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- if include "actd.removesSource" . }}
+{{- $check := include "actd.setupPod" (list . "scripts/require-finished.sh" list) | fromYaml }}
+{{- /* Kubernetes would otherwise delete the failed pod, and its log with it. */}}
+{{- $_ := set $check.spec "restartPolicy" "Never" }}
+---
+# Without its source, an unfinished standby would serve old data and refuse writes. If this hook fails, Helm changes no pod.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "actd.fullname" . }}-require-finished
+  {{- $first := merge (dict "helm.sh/hook-weight" "-1" "helm.sh/hook-output-log-policy" "hook-failed") $hook }}
+  {{- include "actd.metadata" (list . "setup" (dict "annotations" $first)) | nindent 2 }}
+  {{- include "actd.jobOwner" . | nindent 2 }}
+spec:
+  backoffLimit: 0
+  template: {{- toYaml $check | nindent 4 }}
+{{- end }}
 {{- if include "actd.removedPods" . }}
 {{- $arguments := list (toString .Values.membership.voters) }}
 ---
@@ -64,7 +91,6 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: {{ include "actd.fullname" . }}-move-votes
-  {{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
   {{- include "actd.metadata" (list . "setup" (dict "annotations" $hook)) | nindent 2 }}
   {{- include "actd.jobOwner" . | nindent 2 }}
 spec:

@@ -19,6 +19,20 @@
 {{- fail "monitoring.prometheusRule needs monitoring.podMonitor" }}
 {{- end }}
 
+{{- with include "actd.standby" . | fromYaml }}
+{{- if and $.Values.auth.enabled (not $.Values.auth.existingSecret) }}
+{{- fail "a standby has the users of its source, so a generated password would not work; set auth.existingSecret to a Secret with the password of the source's root" }}
+{{- end }}
+{{- /* Without authentication on the source, the members refuse to start. With it, the chart's own pods could not log in. */}}
+{{- if and .existingSecret .clientCertificate (not $.Values.auth.enabled) (not $.Values.tls.client.requireClientCertificates) }}
+{{- fail "the source requires a client certificate, so its standby must be protected too; set tls.client.requireClientCertificates, or auth.enabled if the source has authentication, or standby.clientCertificate=false if it requires no certificate" }}
+{{- end }}
+{{- else }}
+{{- if or (.Values.standby).existingSecret (.Values.standby).forwardWrites }}
+{{- fail "the values of standby need standby.endpoints; without them, a new release would form an empty cluster" }}
+{{- end }}
+{{- end }}
+
 {{- /* A member would only log a warning for an unknown flag, because it gets its flags as variables. */}}
 {{- $types := .Files.Get "flags.yaml" | fromYaml }}
 {{- $patterns := dict "bool" "^([01tTfF]|true|True|TRUE|false|False|FALSE)$" "duration" "^[+-]?(0|([0-9.]+(ns|us|µs|ms|s|m|h))+)$" }}
