@@ -48,7 +48,9 @@ public record DuplicateBootstrapDetector(
         var other = ClusterDescription.of(response);
         if (isSameBootstrap(other)) return Evidence.NONE;
         if (other.id() != clusterId) return expected ? ifRecovered(other) : Evidence.NONE;
-        return other.members().stream().anyMatch(member -> isPredecessor(member, other))
+        return other.members().stream()
+                        .filter(member -> !isRecoveredCopy(member, other, response))
+                        .anyMatch(member -> isPredecessor(member, other))
                 ? liveness(response)
                 : ifRecovered(other);
     }
@@ -75,6 +77,16 @@ public record DuplicateBootstrapDetector(
     public Evidence liveness(ClusterInfoResponse response) {
         boolean ranDuringBootstrap = age.compareTo(RECENT) < 0 && response.getUptimeSeconds() > age.toSeconds();
         return response.getHasLeader() || ranDuringBootstrap ? Evidence.LIVE_CLUSTER : Evidence.STALE_PEER;
+    }
+
+    /**
+     * Returns whether this is the responder itself, and it stems from a recovery after this member's bootstrap. A copy
+     * of this member's disk that was started with {@code --force-new-cluster} on other ports still records its URLs.
+     */
+    private boolean isRecoveredCopy(Member member, ClusterDescription other, ClusterInfoResponse response) {
+        return member.getID() == response.getMemberId()
+                && other.incarnation().isRecovered()
+                && other.incarnation().sinceMillis() > incarnation.sinceMillis();
     }
 
     /**

@@ -29,6 +29,7 @@ class DuplicateBootstrapDetectorTest {
     private boolean hasLeader = true;
     private boolean expected;
     private long uptimeSeconds = 1;
+    private long responderId = 2;
 
     private Evidence evidence() {
         var member = Member.newBuilder().setID(1).addPeerURLs(urlInOther).build();
@@ -89,6 +90,7 @@ class DuplicateBootstrapDetectorTest {
 
     private ClusterInfoResponse response(ClusterDescription cluster) {
         return cluster.toResponse()
+                .setMemberId(responderId)
                 .setHasLeader(hasLeader)
                 .setUptimeSeconds(uptimeSeconds)
                 .build();
@@ -99,6 +101,16 @@ class DuplicateBootstrapDetectorTest {
         other = Incarnation.forced(5, 3_000);
         urlInOther = "http://b:2380";
         assertEquals(STALE_PEER, evidence());
+    }
+
+    @Test
+    void copyOfThisMemberIsForcedIntoANewCluster_stopsOnlyAMemberWithoutWrites() {
+        other = Incarnation.forced(5, 3_000);
+        assertEquals(LIVE_CLUSTER, evidence());
+        responderId = 1;
+        assertEquals(STALE_PEER, evidence());
+        other = Incarnation.forced(5, 1_000);
+        assertEquals(LIVE_CLUSTER, evidence());
     }
 
     @Test

@@ -190,6 +190,7 @@ class IncarnationModelTest {
                     .toList();
             var response = new ClusterDescription(CLUSTER_ID, "", members, other.incarnation, Map.of())
                     .toResponse()
+                    .setMemberId(hosts.indexOf(sender))
                     .setHasLeader(hasLeader(other))
                     .setUptimeSeconds(nowSeconds - sender.startedSeconds)
                     .build();
