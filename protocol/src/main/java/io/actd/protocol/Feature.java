@@ -47,7 +47,13 @@ public enum Feature {
     EXEMPT_USAGE(19, "0.7.0"),
 
     /** The revision can jump after a recovery, and the skipped revisions count as compacted (ADR 30). */
-    REVISION_JUMP(20, "0.7.0");
+    REVISION_JUMP(20, "0.7.0"),
+
+    /**
+     * A standby that is seeded again records its first incarnation in {@code disk.json}, and tells its peers (ADR 8).
+     * An earlier release takes that file for corrupt.
+     */
+    INCARNATION_ORIGIN(21, "0.7.0");
 
     private final int level;
     private final String since;

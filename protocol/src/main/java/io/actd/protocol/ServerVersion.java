@@ -53,6 +53,11 @@ public record ServerVersion(int major, int minor, int level, String release) imp
         return new ServerVersion(major, minor, Integer.parseInt(level), Objects.requireNonNull(matcher.group(4)));
     }
 
+    /** Like {@link #parse}, but returns {@link #LOWEST} for any other text, such as that of an undecided version. */
+    public static ServerVersion parseOrLowest(String text) {
+        return TEXT.matcher(text).matches() ? parse(text) : LOWEST;
+    }
+
     /** Returns the first version that has the feature. */
     public static ServerVersion of(Feature feature) {
         return new ServerVersion(3, 7, feature.level(), feature.since());

@@ -65,7 +65,7 @@ public record ClusterDescription(
 
     /** Converts an incarnation from its form in requests and responses. */
     public static Incarnation decode(ClusterIncarnation message) {
-        return new Incarnation(message.getId(), message.getSince(), message.getInitialDisksMap());
+        return new Incarnation(message.getId(), message.getSince(), message.getInitialDisksMap(), message.getOrigin());
     }
 
     static ClusterIncarnation encode(Incarnation incarnation) {
@@ -73,6 +73,7 @@ public record ClusterDescription(
                 .setId(incarnation.id())
                 .setSince(incarnation.sinceMillis())
                 .putAllInitialDisks(incarnation.initialDisks())
+                .setOrigin(incarnation.origin())
                 .build();
     }
 

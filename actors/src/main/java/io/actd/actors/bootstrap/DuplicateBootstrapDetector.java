@@ -2,6 +2,8 @@ package io.actd.actors.bootstrap;
 
 import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
 import io.actd.persistence.identity.Incarnation;
+import io.actd.protocol.Feature;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
@@ -58,11 +60,14 @@ public record DuplicateBootstrapDetector(
     /**
      * Returns whether the other cluster stems from the same bootstrap as this member's, which must have initial disks.
      * The incarnations can still differ, because the members of a standby that is seeded again enter a new one at
-     * different times.
+     * different times. Equal initial disks prove nothing, because disks can be copied before a bootstrap. They decide
+     * only while a cluster does not record the origin of its incarnation.
      */
     public boolean isSameBootstrap(ClusterDescription other) {
-        return other.incarnation().id() == incarnation.id()
-                || other.incarnation().initialDisks().equals(incarnation.initialDisks());
+        var its = other.incarnation();
+        if (its.id() == incarnation.id() || its.firstId() == incarnation.firstId()) return true;
+        return !ServerVersion.parseOrLowest(other.version()).has(Feature.INCARNATION_ORIGIN)
+                && its.initialDisks().equals(incarnation.initialDisks());
     }
 
     /**

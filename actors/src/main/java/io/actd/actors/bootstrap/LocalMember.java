@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param connected the peers that it hears from
  * @param caughtUp whether it has applied everything that was committed before it started
  * @param awaitsVote whether it is a replica that the leader is going to promote, because the cluster has too few voters
- * @param hasWrites whether it has applied a write of a client
+ * @param hasWrites whether it has applied a write of a client, or has had data that it discarded to copy it again
  */
 public record LocalMember(
         ClusterDescription cluster,
@@ -45,7 +45,8 @@ public record LocalMember(
                         .collect(Collectors.toSet()),
                 caughtUp,
                 member.isReplica() && state.members().rules().promotes(member.memberId()),
-                state.store().revision() > 1
+                cluster.incarnation().isReset()
+                        || state.store().revision() > 1
                         || !state.auth().userNames().isEmpty()
                         || !state.auth().roleNames().isEmpty()
                         || state.leases().count() > 0);

@@ -55,11 +55,7 @@ final class UpgradeCheck {
     /** A responder that does not tell its own version has at least that of its cluster. */
     private static ServerVersion leastVersion(ClusterInfoResponse response) {
         var text = response.getServerVersion().isEmpty() ? response.getClusterVersion() : response.getServerVersion();
-        try {
-            return ServerVersion.parse(text);
-        } catch (IllegalArgumentException undecided) {
-            return ServerVersion.LOWEST;
-        }
+        return ServerVersion.parseOrLowest(text);
     }
 
     /** Returns the stop of a process without a log that has found an outdated member at this address. */

@@ -1,9 +1,12 @@
 package io.actd.extensions.standby;
 
 import io.actd.actors.member.MemberConfig;
+import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.engine.StorageEngine;
 import io.actd.persistence.backend.split.BackendFactory;
+import io.actd.persistence.backend.split.SplitBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.identity.DiskIdentity;
@@ -11,6 +14,8 @@ import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.mvcc.revision.RevisionJumps;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.wal.Wal;
+import io.actd.protocol.Feature;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.statemachine.restore.StoreBuilder;
 import io.actd.statemachine.restore.WalTail;
@@ -111,12 +116,16 @@ record StoreReset(
             WalTail.after(applied.index(), wal).writeTo(environment, sibling(walDir, ".new"), applied, null);
 
             var identity = DiskIdentity.of(environment, walDir);
-            var before = identity.incarnation();
-            identity.withIncarnation(
-                    new Incarnation(state.getClearedIncarnation(), before.sinceMillis(), before.initialDisks()),
-                    environment,
-                    walDir);
+            var next = nextIncarnation(identity.incarnation(), state.getClearedIncarnation(), old);
+            identity.withIncarnation(next, environment, walDir);
         }
+    }
+
+    private static Incarnation nextIncarnation(Incarnation before, long id, Backend store) {
+        var version = store.get(Bucket.CLUSTER, SplitBackend.CLUSTER_VERSION);
+        return version != null && ServerVersion.parse(RecordCodec.text(version)).has(Feature.INCARNATION_ORIGIN)
+                ? before.afterReset(id)
+                : new Incarnation(id, before.sinceMillis(), before.initialDisks());
     }
 
     private void replace(Path directory) throws IOException {

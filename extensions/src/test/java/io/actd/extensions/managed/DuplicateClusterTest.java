@@ -9,6 +9,7 @@ import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.bootstrap.DuplicateBootstrapDetector;
 import io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence;
 import io.actd.persistence.identity.Incarnation;
+import io.actd.protocol.ServerVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,10 @@ class DuplicateClusterTest {
     private long otherClusterId = 7;
     private Incarnation other = new Incarnation(10, 1_000, Map.of(1L, 10L));
     private long uptimeSeconds = 1;
+    private ServerVersion version = ServerVersion.CURRENT;
 
     private Evidence evidence() {
-        var response = new ClusterDescription(otherClusterId, "", List.of(), other, Map.of())
+        var response = new ClusterDescription(otherClusterId, version.toString(), List.of(), other, Map.of())
                 .toResponse()
                 .setHasLeader(true)
                 .setUptimeSeconds(uptimeSeconds);
@@ -59,6 +61,23 @@ class DuplicateClusterTest {
     /** Each initial member has its own time for the bootstrap, and keeps it when a standby is seeded again. */
     @Test
     void anotherIncarnationOfTheSameBootstrap_provesNothing() {
+        other = new Incarnation(own.id(), own.sinceMillis() - 1, own.initialDisks()).afterReset(12);
+        assertEquals(NONE, evidence());
+        own = own.afterReset(12).afterReset(13);
+        assertEquals(NONE, evidence());
+    }
+
+    @Test
+    void bootstrapsFromCopiedDisks_theLaterOneStopsEvenAfterAReset() {
+        other = new Incarnation(12, 1_000, own.initialDisks());
+        assertEquals(LIVE_CLUSTER, evidence());
+        other = other.afterReset(13);
+        assertEquals(LIVE_CLUSTER, evidence());
+    }
+
+    @Test
+    void peerDoesNotRecordItsOriginYet_sameInitialDisksProveNothing() {
+        version = ServerVersion.OLDEST_PEER;
         other = new Incarnation(12, own.sinceMillis() - 1, own.initialDisks());
         assertEquals(NONE, evidence());
     }

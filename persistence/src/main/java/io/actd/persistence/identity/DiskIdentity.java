@@ -57,14 +57,16 @@ public record DiskIdentity(
             @Nullable String history,
             long sinceMillis,
             @Nullable Map<String, String> founders,
+            @Nullable String origin,
             @Nullable String name,
             @Nullable String crc32) {
         /** Returns a copy with the checksum of all other fields. */
         JsonForm withChecksum() {
             var crc = new CRC32();
-            var all = new JsonForm(disk, used, history, sinceMillis, founders, name, null).toJson();
+            var all = new JsonForm(disk, used, history, sinceMillis, founders, origin, name, null).toJson();
             crc.update(all.getBytes(StandardCharsets.UTF_8));
-            return new JsonForm(disk, used, history, sinceMillis, founders, name, Long.toHexString(crc.getValue()));
+            return new JsonForm(
+                    disk, used, history, sinceMillis, founders, origin, name, Long.toHexString(crc.getValue()));
         }
 
         String toJson() {
@@ -165,7 +167,8 @@ public record DiskIdentity(
             if (stored.founders != null) {
                 stored.founders.forEach((id, disk) -> initialDisks.put(parseHex(id), parseHex(disk)));
             }
-            var incarnation = new Incarnation(parseHex(stored.history), stored.sinceMillis, initialDisks);
+            var incarnation = new Incarnation(
+                    parseHex(stored.history), stored.sinceMillis, initialDisks, parseHex(stored.origin));
             return new DiskIdentity(parseHex(stored.disk), stored.used, incarnation, stored.name);
         } catch (JsonProcessingException | NumberFormatException e) {
             return null;
@@ -185,6 +188,7 @@ public record DiskIdentity(
                         MemberIds.hex(incarnation.id()),
                         incarnation.sinceMillis(),
                         initialDisks,
+                        incarnation.isReset() ? MemberIds.hex(incarnation.origin()) : null,
                         name,
                         null)
                 .withChecksum();

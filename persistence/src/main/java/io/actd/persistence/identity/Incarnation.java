@@ -9,13 +9,38 @@ import java.util.Map;
  * @param id 0 if unknown
  * @param sinceMillis when it began by the reporting member's clock, 0 if unknown
  * @param initialDisks the disk id of each initial member, by member id; empty if they were not reported
+ * @param origin the id that the cluster had before it first {@linkplain #afterReset discarded its data}; 0 if it never
+ *     has
  */
-public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisks) {
+public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisks, long origin) {
     /** The incarnation of a member that has none yet, or does not report it. */
     public static final Incarnation UNKNOWN = new Incarnation(0, 0, Map.of());
 
     public Incarnation {
         initialDisks = Map.copyOf(initialDisks);
+    }
+
+    /** Creates the incarnation of a cluster that has never discarded its data. */
+    public Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisks) {
+        this(id, sinceMillis, initialDisks, 0);
+    }
+
+    /**
+     * Returns the next incarnation of a cluster that discards its data but keeps its members, as a standby does to be
+     * seeded again.
+     */
+    public Incarnation afterReset(long nextId) {
+        return new Incarnation(nextId, sinceMillis, initialDisks, firstId());
+    }
+
+    /** Returns whether it began with {@link #afterReset}. */
+    public boolean isReset() {
+        return origin != 0;
+    }
+
+    /** Returns the id that the bootstrap or the recovery has chosen, which a reset does not change. */
+    public long firstId() {
+        return isReset() ? origin : id;
     }
 
     /**

@@ -52,6 +52,14 @@ class DiskIdentityTest {
     }
 
     @Test
+    void resetTwice_keepsTheFirstIncarnationAsItsOrigin() {
+        identity().withIncarnation(INCARNATION.afterReset(6).afterReset(7), environment, walDir());
+        assertEquals(
+                new Incarnation(7, 1234, INCARNATION.initialDisks(), 5),
+                identity().incarnation());
+    }
+
+    @Test
     void machinesMadeFromOneImage_getIdentitiesOfTheirOwn() {
         var image = DiskIdentity.claim(environment, walDir(), "m1").withIncarnation(INCARNATION, environment, walDir());
         assertEquals(image, DiskIdentity.claim(environment, walDir(), "m1"));

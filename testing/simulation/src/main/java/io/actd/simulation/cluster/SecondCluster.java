@@ -16,8 +16,17 @@ public final class SecondCluster {
     /** The hosts that those of the second cluster discover. */
     private final List<Host> visible = new ArrayList<>();
 
-    /** Starts one host for each host of the first cluster. */
+    /** Starts one host with an empty disk for each host of the first cluster. */
     public SecondCluster(List<Host> first, RunQueue queue) {
+        this(first, queue, false);
+    }
+
+    /** Starts one host with a copy of the disk of each host of the first cluster, which has not bootstrapped yet. */
+    public static SecondCluster fromCopiedDisks(List<Host> first, RunQueue queue) {
+        return new SecondCluster(first, queue, true);
+    }
+
+    private SecondCluster(List<Host> first, RunQueue queue, boolean copiesDisks) {
         this.first = first;
         var random = new SplittableRandom(queue.steps());
         var network = new SimulatedNetwork(queue, random.split(), message -> {});
@@ -31,6 +40,7 @@ public final class SecondCluster {
                     new Host.Listener() {},
                     visible);
             host.setAddresses(host.addresses().movedTo("http://second-" + host.name() + ":2380"));
+            if (copiesDisks) host.disk().restore(original.disk().copyImage());
             second.add(host);
         }
         visible.addAll(second);
