@@ -53,6 +53,7 @@ public final class MemberSetup {
     private final List<StartTask> openedTasks = new ArrayList<>();
     private final List<StartTask> servingTasks = new ArrayList<>();
     private final List<Runnable> closedTasks = new ArrayList<>();
+    private final List<Consumer<KeyFileReport>> keyFileChecks = new ArrayList<>();
     private final Map<Class<?>, Object> provided = new HashMap<>();
 
     private MembershipController controller = MembershipController.NONE;
@@ -153,6 +154,19 @@ public final class MemberSetup {
     /** Runs a task when the member has stopped, or has failed to start. It may block for a few seconds. */
     public void onClosed(Runnable task) {
         closedTasks.add(task);
+    }
+
+    /**
+     * Has {@code actdctl doctor} cover files with keys, certificates or secrets. The check runs every few seconds once
+     * the member has opened its store, and may block.
+     */
+    public void addKeyFileCheck(Consumer<KeyFileReport> check) {
+        keyFileChecks.add(check);
+    }
+
+    /** Runs the checks of {@link #addKeyFileCheck}. Thread-safe once the setup has ended. */
+    public void checkKeyFiles(KeyFileReport report) {
+        keyFileChecks.forEach(check -> check.accept(report));
     }
 
     /** Offers an object to the extensions that come later in the list, and to tests. */

@@ -45,7 +45,7 @@ public final class ExtensionServer {
                 server.member(),
                 server.processor(),
                 false,
-                () -> new NodeStatus(0, 0, List.of()),
+                () -> new NodeStatus(0, 0, List.of(), List.of()),
                 reason -> {
                     throw new AssertionError("cannot reopen: " + reason);
                 });

@@ -33,7 +33,29 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
  * blocks.
  */
 public final class Pem {
+    /**
+     * A private key and its certificate.
+     *
+     * @param chain the key's certificate first, then the others of its file, without duplicates
+     */
+    public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {}
+
     private Pem() {}
+
+    /**
+     * Reads a certificate with its chain, and its private key.
+     *
+     * @throws TlsException if a file is unreadable or malformed, or if the key does not belong to the certificate
+     */
+    public static CertifiedKey certifiedKey(Path certificateFile, Path keyFile) throws TlsException {
+        var chain = certificates(certificateFile).stream().distinct().toList();
+        var key = privateKey(keyFile);
+        if (!isMatchingPair(key, chain.get(0).getPublicKey())) {
+            throw new TlsException(
+                    keyFile + ": the private key does not belong to the certificate in " + certificateFile);
+        }
+        return new CertifiedKey(key, chain);
+    }
 
     /**
      * Returns the certificates in file order; at least one.

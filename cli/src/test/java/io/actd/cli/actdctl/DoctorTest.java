@@ -421,6 +421,62 @@ class DoctorTest {
     }
 
     @Test
+    void keyFilesAreLostWhileAMemberRuns_areReportedUntilTheyAreBack() throws IOException {
+        new TestCa(dir, "ca.crt").issue("m1", "m1", "127.0.0.1");
+        Files.writeString(dir.resolve("password"), "secret");
+        login = " --user=root:secret";
+        cluster.start(
+                1,
+                Map.of(
+                        "listen-client-urls", m(1).clientUrl + ",https://127.0.0.1:" + Ports.free(),
+                        "cert-file", dir + "/m1.crt",
+                        "key-file", dir + "/m1.key",
+                        "root-password-file", dir + "/password"));
+        var files = List.of("m1.key", "password");
+        for (var file : files) Files.move(dir.resolve(file), dir.resolve(file + ".moved"));
+        sees("[key-file]", "m1.key: no such file", "--root-password-file");
+        for (var file : files) Files.move(dir.resolve(file + ".moved"), dir.resolve(file));
+        seesNo("[key-file]");
+    }
+
+    @Test
+    void filesOfAStandby_areReportedUntilItHasFinished() throws IOException {
+        var ca = new TestCa(dir, "ca.crt");
+        ca.issue("source", "source", "127.0.0.1");
+        ca.issue("own", "root", Duration.ofMinutes(10), TestCa.keys("EC", 256), true);
+        var sourceUrl = "https://127.0.0.1:" + Ports.free();
+        try (var source = new TestCluster(dir.resolve("source"))) {
+            source.start(
+                    1,
+                    Map.of(
+                            "listen-client-urls",
+                            sourceUrl,
+                            "advertise-client-urls",
+                            sourceUrl,
+                            "cert-file",
+                            dir + "/source.crt",
+                            "key-file",
+                            dir + "/source.key"));
+            cluster.start(
+                    1,
+                    Map.of(
+                            "standby-of", sourceUrl,
+                            "standby-cacert", dir + "/ca.crt",
+                            "standby-cert", dir + "/own.crt",
+                            "standby-key", dir + "/own.key"));
+            sees("[certificate-expiry]", "--standby-cert", "CN=root");
+            Files.move(dir.resolve("own.key"), dir.resolve("moved.key"));
+            sees("[key-file]", "--standby-key", "own.key: no such file");
+            Files.move(dir.resolve("moved.key"), dir.resolve("own.key"));
+            cluster.retry("standby status");
+        }
+        cluster.retry("standby promote --force");
+        cluster.retry("standby finish");
+        Files.delete(dir.resolve("own.key"));
+        sees("No problems found.");
+    }
+
+    @Test
     void distantMemberWithAWrongClock_needsLongerTimeouts() {
         m(3).clockSkew = Duration.ofSeconds(30);
         cluster.start(3, Map.of());

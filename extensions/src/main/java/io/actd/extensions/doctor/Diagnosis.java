@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param events newest first
  * @param massDeletes oldest first
  * @param unixMillis the current time on the clock of the events
- * @param namesClients whether the reader may learn the names of clients
+ * @param namesClients whether the reader may learn the names of clients, files and certificates
  */
 public record Diagnosis(
         ClusterStatusResponse status,
@@ -39,6 +39,7 @@ public record Diagnosis(
         for (var member : status.getMembersList()) {
             new PeerChecks(this, member, found).run();
             new ResourceChecks(this, member, found).run();
+            new KeyFileChecks(this, member, found).run();
         }
         if (status.getLeader() == 0) found.removeCommandsThatNeedALeader();
         return found.toList();

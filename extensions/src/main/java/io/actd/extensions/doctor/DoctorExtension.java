@@ -24,11 +24,13 @@ public final class DoctorExtension implements Extension {
         var flags = setup.flags();
         var servicePrefix = flags.isDeclared("service-prefix") ? flags.text("service-prefix") : "/services/";
         var noRequest = ClusterStatusRequest.getDefaultInstance();
+        var standby = setup.find(StandbyExtension.StatusSource.class).orElse(Optional::empty);
+        setup.addKeyFileCheck(new StandbyKeyFiles(flags, standby)::check);
         var status = new ClusterStatus(
                 noRequest,
                 servicePrefix,
                 () -> opened.join().api().serviceStatus().caughtUp(),
-                setup.find(StandbyExtension.StatusSource.class).orElse(Optional::empty));
+                standby);
 
         setup.addMethod(RpcMethod.of(ExtensionGrpc.getClusterStatusMethod(), request -> status)
                 .at("/v3/actd/status"));

@@ -9,21 +9,17 @@ import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.extension.MetricSample;
-import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import io.actd.protocol.peer.PeerProto.MemberReport;
 import io.actd.protocol.peer.PeerProto.Resources;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Locale;
 
-/** The checks of one member's disk, space, certificates and clients. */
+/** The checks of one member's disk, space and clients. */
 record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
     private static final long SLOW_FSYNC_MILLIS = 50;
     private static final long MIN_FSYNCS = 5;
     private static final long STALLED_FSYNC_MILLIS = 5000;
     private static final double NEARLY_FULL = 0.8;
     private static final long MIN_FREE_BYTES = 512 << 20;
-    private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
     private static final Duration REPAIR_PERIOD = Duration.ofDays(1);
     private static final double FLOOD_SHARE = 0.5;
     private static final long FLOOD_REJECTIONS = 100;
@@ -39,7 +35,6 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
         store(resources);
         heap(resources);
         disk(resources);
-        resources.getCertificatesList().forEach(this::certificate);
         clients(report.getActivity());
     }
 
@@ -180,30 +175,6 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                 .setEvidence(ByteSizes.text(resources.getDiskFreeBytes()) + " are free"
                         + (reserve > 0 ? ", and it stops accepting writes at " + ByteSizes.text(reserve) + "." : "."))
                 .setAdvice("Enlarge the volume or delete other files."));
-    }
-
-    /**
-     * Reports a certificate that has expired, or soon will. A short-lived certificate is usually renewed with a third
-     * of its lifetime left, which must not be reported.
-     */
-    private void certificate(CertificateValidity certificate) {
-        long end = certificate.getNotAfterMillis();
-        long left = end - cluster.unixMillis();
-        if (left > Math.min(CERTIFICATE_NOTICE.toMillis(), (end - certificate.getNotBeforeMillis()) / 5)) return;
-        var finding = found.add(
-                        "certificate-expiry",
-                        "A certificate of " + name() + (left > 0 ? " expires in " + duration(left) : " has expired"))
-                .setCritical(left <= 0)
-                .setEvidence("The certificate from " + certificate.getFlag() + " is valid until "
-                        + Instant.ofEpochMilli(end) + ".");
-        var file = certificate.getFlag().replace("--", "").replace('-', '_').toUpperCase(Locale.ROOT);
-        if (certificate.getFlag().endsWith("auto-tls")) {
-            finding.setAdvice("Delete the generated certificates, and restart the member.")
-                    .addCommands("rm -r DATA_DIR/fixtures");
-        } else {
-            finding.setAdvice("Renew it, and replace the file and any key. The member loads them without a restart.")
-                    .addCommands("cp RENEWED_FILE " + file);
-        }
     }
 
     /**

@@ -27,6 +27,7 @@ import io.actd.statemachine.operation.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -55,8 +56,10 @@ public final class RootUserExtension implements Extension, CallListener {
         var flags = setup.flags();
         if (flags.optional(FLAG).isEmpty()) return;
         setup.addCallListener(this);
+        var file = flags.text(FLAG);
+        setup.addKeyFileCheck(report -> report.load("--" + FLAG, List.of(Path.of(file)), () -> readPassword(file)));
         boolean copiesUsers = flags.isDeclared("standby-of") && !flags.isDefault("standby-of");
-        if (!copiesUsers) setup.onServing(member -> enableIfOff(member, readPassword(flags.text(FLAG))));
+        if (!copiesUsers) setup.onServing(member -> enableIfOff(member, readPassword(file)));
     }
 
     /** Authentication is off only on a standby, or if it was disabled through a member without the flag. */

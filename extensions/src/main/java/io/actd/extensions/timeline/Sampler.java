@@ -163,7 +163,8 @@ final class Sampler {
                         .count())
                 .setCompactedRevision(store.compactedRevision())
                 .setAutoCompaction(!(config.autoCompaction() instanceof MemberConfig.AutoCompaction.Off))
-                .addAllCertificates(node.certificates());
+                .addAllCertificates(node.certificates())
+                .addAllKeyFileErrors(node.keyFileErrors());
         try {
             var disk = environment.disk();
             resources.setDiskFreeBytes(Math.min(disk.usableBytes(config.dataDir()), disk.usableBytes(config.walDir())));

@@ -217,6 +217,30 @@ class DiagnosisTest {
     }
 
     @Test
+    void certificateThatLastsMinutes_isReportedOnlyIfItsRotationIsOverdue() {
+        var certificate = leader.getResourcesBuilder().addCertificatesBuilder();
+        certificate.setNotBeforeMillis(-400_000).setNotAfterMillis(200_000);
+        expect();
+        certificate.setNotBeforeMillis(-540_000).setNotAfterMillis(60_000);
+        expect("certificate-expiry");
+    }
+
+    @Test
+    void unusableKeyFile_isReportedWithItsPathOnlyToRoot() {
+        leader.getResourcesBuilder()
+                .addKeyFileErrorsBuilder()
+                .setFlags("--auth-token")
+                .setError("open /jwt.key");
+        expect("key-file");
+        assertEquals(
+                "The file from --auth-token is unusable: open /jwt.key.",
+                findings(true).getFirst().getEvidence());
+        assertEquals(
+                "The file from --auth-token is unusable.",
+                findings(false).getFirst().getEvidence());
+    }
+
+    @Test
     void busyClient_isReportedOnceRejectedAndNamedOnlyToRoot() {
         var client = leader.getActivityBuilder()
                 .setSeconds(10)

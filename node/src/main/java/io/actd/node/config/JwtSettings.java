@@ -5,9 +5,11 @@ import io.actd.protocol.GoDuration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The options of {@code --auth-token=jwt,…} (spec OP-118).
@@ -43,6 +45,10 @@ record JwtSettings(String method, Optional<Path> publicKey, Optional<Path> priva
             throw new ConfigException(FLAG + method + " needs a priv-key, or a pub-key to only check tokens");
         }
         return Optional.of(jwt);
+    }
+
+    List<Path> files() {
+        return Stream.concat(publicKey.stream(), privateKey.stream()).toList();
     }
 
     private static Map<String, String> options(String text) throws ConfigException {

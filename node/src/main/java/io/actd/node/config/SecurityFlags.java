@@ -1,5 +1,6 @@
 package io.actd.node.config;
 
+import io.actd.extensions.KeyFileReport;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.tls.CipherSuites;
@@ -38,6 +39,16 @@ public record SecurityFlags(FlagValues settings) {
         long cost = settings.number("bcrypt-cost");
         return new AuthConfig(
                 tokens(), settings.bool("client-cert-auth"), cost < 4 || cost > 31 ? DEFAULT_BCRYPT_COST : (int) cost);
+    }
+
+    /** Reads the key files of JWTs as {@link #auth} does, and reports a failure. */
+    public void checkKeyFiles(KeyFileReport report) {
+        try {
+            JwtSettings.parse(settings.text("auth-token"))
+                    .ifPresent(jwt -> report.load("--auth-token", jwt.files(), this::tokens));
+        } catch (ConfigException e) {
+            throw new IllegalStateException("the member has started with this flag", e);
+        }
     }
 
     private TokenProvider tokens() throws ConfigException, TlsException {

@@ -4,6 +4,8 @@ import io.actd.actors.api.ServiceStatus;
 import io.actd.actors.api.ServiceStatus.Phase;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
+import io.actd.extensions.KeyFileReport;
+import io.actd.extensions.MemberSetup;
 import io.actd.extensions.NodeStatus;
 import io.actd.extensions.TerminalText;
 import io.actd.extensions.Url;
@@ -30,6 +32,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,11 +136,15 @@ final class Listeners {
         return processor;
     }
 
-    /** Returns the current figures for the extensions. It reads the certificate files, and so may block. */
-    NodeStatus status() {
+    /** Returns the current figures for the extensions. It reads the key files, and so may block. */
+    NodeStatus status(MemberSetup extensions) {
         int connections =
                 clientPorts.stream().mapToInt(ClientPort::connectionCount).sum();
-        return new NodeStatus(connections, metrics.member().pendingFsyncMillis(), security.certificates());
+        var keyFiles = new KeyFileReport(Instant.now());
+        security.checkKeyFiles(config, keyFiles);
+        extensions.checkKeyFiles(keyFiles);
+        return new NodeStatus(
+                connections, metrics.member().pendingFsyncMillis(), keyFiles.certificates(), keyFiles.errors());
     }
 
     /** Returns whether all client ports are open, and no shutdown has begun. */

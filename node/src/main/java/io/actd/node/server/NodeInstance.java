@@ -200,7 +200,7 @@ final class NodeInstance {
                 report.api(),
                 processor,
                 mode instanceof StartMode.Restart,
-                listeners::status,
+                () -> listeners.status(extensions),
                 reopen);
         extensions.opened(member);
         opened = new Opened(member, listeners.prepareClients(processor));

@@ -5,6 +5,7 @@ import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.transport.PeerSecret;
 import io.actd.extensions.AutoJoin;
 import io.actd.extensions.BadValueException;
+import io.actd.extensions.KeyFileReport;
 import io.actd.extensions.Url;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.ConfigException;
@@ -13,13 +14,11 @@ import io.actd.node.tls.TlsContext;
 import io.actd.node.tls.TlsSettings;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.api.Member;
-import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import io.actd.requests.AuthConfig;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -101,12 +100,15 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
         return context(config, "peer", config.security().peers(), hosts);
     }
 
-    /** Returns the certificates that clients and peers depend on. Blocking I/O. */
-    List<CertificateValidity> certificates() {
-        var all = new ArrayList<CertificateValidity>();
-        clients.ifPresent(tls -> all.addAll(tls.certificates("--")));
-        peers.ifPresent(tls -> all.addAll(tls.certificates("--peer-")));
-        return all;
+    /** Reports the certificates that clients and peers depend on, and the files that {@link #open} would fail on. */
+    void checkKeyFiles(NodeConfig config, KeyFileReport report) {
+        clients.ifPresent(tls -> tls.checkKeyFiles("--", "--client-crl-file", report));
+        peers.ifPresent(tls -> tls.checkKeyFiles("--peer-", "--peer-crl-file", report));
+        config.flags()
+                .optional("peer-secret-file")
+                .map(Path::of)
+                .ifPresent(file -> report.load("--peer-secret-file", List.of(file), () -> readSecret(file)));
+        config.security().checkKeyFiles(report);
     }
 
     private static Optional<TlsContext> open(NodeConfig config, String side, TlsSettings settings, List<Url> urls)

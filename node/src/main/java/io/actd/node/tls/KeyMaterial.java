@@ -26,18 +26,13 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
 
     /** Reads both files, and checks that the key matches the certificate and that the certificate has not expired. */
     static KeyMaterial read(TlsSettings.KeyFiles files) throws TlsException {
-        var chain = Pem.certificates(files.certificate()).stream().distinct().toList();
-        var key = Pem.privateKey(files.key());
-        var own = chain.getFirst();
-        if (!Pem.isMatchingPair(key, own.getPublicKey())) {
-            throw new TlsException(
-                    files.key() + ": the private key does not belong to the certificate in " + files.certificate());
-        }
+        var pair = Pem.certifiedKey(files.certificate(), files.key());
+        var own = pair.chain().getFirst();
         if (own.getNotAfter().before(new Date())) {
             throw new TlsException(files.certificate() + ": the certificate has expired at "
                     + own.getNotAfter().toInstant());
         }
-        return new KeyMaterial(key, chain);
+        return new KeyMaterial(pair.key(), pair.chain());
     }
 
     /** Returns whether the certificate has no key usage, or one that includes digital signatures. */

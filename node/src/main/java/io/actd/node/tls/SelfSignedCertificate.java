@@ -1,6 +1,7 @@
 package io.actd.node.tls;
 
 import com.google.common.net.InetAddresses;
+import io.actd.extensions.KeyFileReport;
 import io.actd.persistence.environment.Platform;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.Pem;
@@ -22,6 +23,7 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.Date;
+import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -54,7 +56,7 @@ public final class SelfSignedCertificate {
     public static TlsSettings.KeyFiles loadOrCreate(Path directory, Collection<String> hosts, int years)
             throws TlsException {
         var files = new TlsSettings.KeyFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
-        if (hasContent(files.certificate()) && hasContent(files.key()) && isValid(files)) return files;
+        if (isReusable(files)) return files;
         try {
             Files.createDirectories(directory, Platform.ownerOnlyDirectory());
             var keys = generateKeys();
@@ -79,8 +81,21 @@ public final class SelfSignedCertificate {
         return file.toFile().length() > 0;
     }
 
-    private static boolean isValid(TlsSettings.KeyFiles files) throws TlsException {
-        return Pem.certificates(files.certificate()).getFirst().getNotAfter().after(new Date());
+    /** Loads the files as a start would, which replaces them unless it can reuse them. */
+    static void check(String flag, TlsSettings.KeyFiles files, KeyFileReport report) {
+        report.load(
+                flag,
+                List.of(),
+                () -> isReusable(files) ? KeyMaterial.read(files).chain() : List.of());
+    }
+
+    private static boolean isReusable(TlsSettings.KeyFiles files) throws TlsException {
+        return hasContent(files.certificate())
+                && hasContent(files.key())
+                && Pem.certificates(files.certificate())
+                        .getFirst()
+                        .getNotAfter()
+                        .after(new Date());
     }
 
     private static X509CertificateHolder certificate(KeyPair keys, Collection<String> hosts, int years)

@@ -1,9 +1,9 @@
 package io.actd.node.tls;
 
+import io.actd.extensions.KeyFileReport;
 import io.actd.protocol.Pem;
 import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsException;
-import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
@@ -24,7 +24,6 @@ import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -280,39 +279,41 @@ public final class TlsContext {
     }
 
     /**
-     * Returns the validity of the certificates that a new connection would use.
+     * Reports the certificates that a new connection would use, and loads the files as a start would. Blocking I/O.
      *
-     * @param flagPrefix {@code --} or {@code --peer-}
+     * @param prefix that of the flags: {@code --} or {@code --peer-}
+     * @param crlFlag the flag of the revocation list
      */
-    public List<CertificateValidity> certificates(String flagPrefix) {
+    public void checkKeyFiles(String prefix, String crlFlag, KeyFileReport report) {
         var now = current();
-        var own = now.own() == null ? List.<X509Certificate>of() : now.own().chain();
-        var outgoing = now.outgoing() == null
-                ? List.<X509Certificate>of()
-                : now.outgoing().chain();
-        // A bundle may also hold CAs that are no longer in use.
-        var issuers = now.trustedCa().stream()
-                .filter(ca -> own.stream()
-                        .anyMatch(each -> each.getIssuerX500Principal().equals(ca.getSubjectX500Principal())))
-                .toList();
-        var byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
-        var all = new ArrayList<CertificateValidity>();
-        own.stream()
-                .min(byExpiry)
-                .ifPresent(first ->
-                        all.add(validity(flagPrefix + (settings.selfSigned() ? "auto-tls" : "cert-file"), first)));
-        outgoing.stream().min(byExpiry).ifPresent(first -> all.add(validity(flagPrefix + "client-cert-file", first)));
-        (issuers.isEmpty() ? now.trustedCa() : issuers)
-                .stream().max(byExpiry).ifPresent(last -> all.add(validity(flagPrefix + "trusted-ca-file", last)));
-        return all;
+        var own = chain(now.own());
+        var outgoing = chain(now.outgoing());
+        report.addCertificates(prefix + (settings.selfSigned() ? "auto-tls" : "cert-file"), own);
+        report.addCertificates(prefix + "client-cert-file", outgoing);
+        var caFlag = prefix + "trusted-ca-file";
+        report.addAuthorities(
+                caFlag,
+                now.trustedCa(),
+                Stream.concat(own.stream(), outgoing.stream()).toList());
+
+        settings.certificate().ifPresent(files -> {
+            if (settings.selfSigned()) SelfSignedCertificate.check(prefix + "auto-tls", files, report);
+            else checkKeys(prefix, files, report);
+        });
+        settings.outgoing().ifPresent(files -> checkKeys(prefix + "client-", files, report));
+        settings.trust().trustedCa().ifPresent(file -> report.load(caFlag, List.of(file), this::trustedCa));
+        settings.trust().crl().ifPresent(file -> report.load(crlFlag, List.of(file), () -> Pem.revocations(file)));
     }
 
-    private static CertificateValidity validity(String flag, X509Certificate certificate) {
-        return CertificateValidity.newBuilder()
-                .setFlag(flag)
-                .setNotBeforeMillis(certificate.getNotBefore().toInstant().toEpochMilli())
-                .setNotAfterMillis(certificate.getNotAfter().toInstant().toEpochMilli())
-                .build();
+    private static List<X509Certificate> chain(@Nullable KeyMaterial keys) {
+        return keys == null ? List.of() : keys.chain();
+    }
+
+    private static void checkKeys(String prefix, TlsSettings.KeyFiles files, KeyFileReport report) {
+        report.load(
+                prefix + "cert-file or " + prefix + "key-file",
+                List.of(files.certificate(), files.key()),
+                () -> KeyMaterial.read(files));
     }
 
     /** Returns the context for a new connection to a client port, which offers these protocols. */

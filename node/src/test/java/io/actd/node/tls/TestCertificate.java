@@ -132,6 +132,11 @@ final class TestCertificate {
         return this;
     }
 
+    TestCertificate since(Instant start) {
+        notBefore = start;
+        return this;
+    }
+
     TestCertificate until(Instant end) {
         notAfter = end;
         return this;

@@ -312,7 +312,7 @@ final class MemberInstance implements ObservedJournal.Listener {
                 opened.join(),
                 started.processor(),
                 false,
-                () -> new NodeStatus(0, 0, List.of()),
+                () -> new NodeStatus(0, 0, List.of(), List.of()),
                 reason -> process.submit("reopen", () -> {
                     host.stop(Host.ExitCause.STOPPED);
                     host.start();
