@@ -204,6 +204,9 @@ class SupervisionTest {
             flags.put(flag.substring(2, flag.indexOf('=')), flag.substring(flag.indexOf('=') + 1));
         }
         flags.put("listen-management-urls", "http://127.0.0.1:" + Ports.free());
+        // A managed member listens for an existing cluster for two election timeouts, before it creates one.
+        flags.put("heartbeat-interval", "50");
+        flags.put("election-timeout", "250");
         flags.put("voters", "3");
         flags.put("health-check-networks", "127.0.0.0/8");
         flags.put("auto-compaction-retention", "1h");
