@@ -26,11 +26,14 @@ final class LeaseHolder {
 
     private final RecordingClient client;
     private final LeaseRecorder leases;
+    private final BooleanSupplier stopped;
     private long nextId;
 
-    LeaseHolder(RecordingClient client, LeaseRecorder leases) {
+    /** @param stopped ends the renewals, because a test then only waits until all leases have expired */
+    LeaseHolder(RecordingClient client, LeaseRecorder leases, BooleanSupplier stopped) {
         this.client = client;
         this.leases = leases;
+        this.stopped = stopped;
         this.nextId = (client.number() + 1) * IDS_PER_CLIENT;
     }
 
@@ -43,9 +46,9 @@ final class LeaseHolder {
     }
 
     /** Like {@link #holdOneLease} with one renewal, and then checks that the lease expires in time. */
-    boolean checkOneExpiry(BooleanSupplier stopped) {
+    boolean checkOneExpiry() {
         var held = hold(1);
-        held.ifPresent(lease -> awaitExpiry(lease, stopped));
+        held.ifPresent(this::awaitExpiry);
         return held.isPresent();
     }
 
@@ -59,12 +62,13 @@ final class LeaseHolder {
         if (!client.call(put.build()).isKnown()) client.failOver();
         for (int i = 0; i < renewals && lease.notFoundNanos == LeaseHistory.NEVER; i++) {
             Await.elapse(BETWEEN_RENEWALS);
+            if (stopped.getAsBoolean()) break;
             renew(lease);
         }
         return Optional.of(lease);
     }
 
-    private void awaitExpiry(Lease lease, BooleanSupplier stopped) {
+    private void awaitExpiry(Lease lease) {
         var checker =
                 new LeaseExpiryChecker(Duration.ofSeconds(lease.ttlSeconds), ELECTION_TIMEOUT, lease.unknownKeepAlives);
         var request = LeaseTimeToLiveRequest.newBuilder().setID(lease.id).build();

@@ -179,15 +179,15 @@ public final class Load {
 
     private void leaseHolder(int first, long leaseCount, int renewals) {
         var client = client(first);
-        var holder = new LeaseHolder(client, leases);
+        var holder = new LeaseHolder(client, leases, () -> stopped);
         repeat(client, leaseCount, () -> holder.holdOneLease(renewals));
     }
 
     /** Adds a client that checks how soon its leases expire. The members must have the default election timeout. */
     public Load checkLeaseExpiry() {
         var client = client(0);
-        var holder = new LeaseHolder(client, leases);
-        repeat(client, Long.MAX_VALUE, () -> holder.checkOneExpiry(() -> stopped));
+        var holder = new LeaseHolder(client, leases, () -> stopped);
+        repeat(client, Long.MAX_VALUE, holder::checkOneExpiry);
         return this;
     }
 
