@@ -82,6 +82,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- SplitBrainIT takes longest. It begins early, so that both JVMs end at about the same time. -->
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
         <executions>
           <execution>
             <goals>
