@@ -52,6 +52,7 @@ class ChartScriptsIT {
             assertTrue(refusal.getMessage().contains("user name is empty"), refusal::getMessage);
         }
         run("sh " + CHART.resolve("scripts/setup.sh") + " --voters=5");
+        assertTrue(run("sh " + CHART.resolve("scripts/require-finished.sh")).contains("not a standby"));
 
         run("actdctl move-leader m5");
         var removedPods = "REMOVED_PODS='m4 never-joined m5' ";

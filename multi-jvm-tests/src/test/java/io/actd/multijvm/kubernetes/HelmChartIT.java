@@ -18,7 +18,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class HelmChartIT {
+    private static final String SOURCE = "--set=standby.endpoints={https://etcd:2379}";
+
     @RegisterExtension
     static final Servers servers = new Servers();
 
@@ -59,6 +63,7 @@ class HelmChartIT {
             custom  | image.tag=latest
             custom  | restore.from=s3://bucket/prefix,restore.extraArgs={--at=10:42}
             platform | restore.from=/backup/actd,zones.enabled=false
+            secure  | standby.endpoints={https://a:2379,https://b:2379},standby.existingSecret=etcd,auth.existingSecret=root
             """)
     void validValues_passLintAndStrictValidationAndRestrictedPodSecurity(String file, String settings) {
         var values = file.equals("default") ? IMAGE : values(file);
@@ -99,6 +104,11 @@ class HelmChartIT {
             tls.client.requireClientCertificates=true            | needs existingSecret
             tls.peer.existingSecret=a,tls.peer.issuerRef.name=b  | either
             monitoring.prometheusRule.enabled=true               | needs monitoring.podMonitor
+            standby.endpoints={etcd:2379}                        | endpoints
+            standby.existingSecret=etcd                          | need standby.endpoints
+            standby.endpoints={http://a:1},flags.standby-of=b    | flags.standby-of conflicts
+            standby.endpoints={http://a:1},auth.enabled=true     | set auth.existingSecret
+            standby.endpoints={https://a:1},standby.existingSecret=etcd | set tls.client.requireClientCertificates
             """)
     void invalidValues_areRejected(String settings, String message) {
         assertFails(message, run("helm", "template", CHART.toString(), IMAGE, "--set=" + settings));
@@ -269,6 +279,36 @@ class HelmChartIT {
         var removedPods = "{name: REMOVED_PODS, value: \"actd-3 actd-4 actd-5 actd-6\"}";
         long jobs = fewer.lines().filter(line -> line.contains(removedPods)).count();
         assertEquals(2, jobs, "the hook drains the pods, and the setup Job cancels that");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            standby.forwardWrites=true                                   | FORWARD_WRITES OF
+            standby.existingSecret=etcd,standby.clientCertificate=false  | CACERT FORWARD_WRITES OF
+            standby.existingSecret=etcd,tls.client.existingSecret=tls,tls.client.requireClientCertificates=true | CACERT CERT FORWARD_WRITES KEY OF
+            standby.existingSecret=etcd,auth.enabled=true,auth.existingSecret=root | CACERT CERT FORWARD_WRITES KEY OF PASSWORD_FILE USER
+            """)
+    void standby_getsTheCredentialsThatItsSourceNeeds(String settings, String flags) {
+        var objects = output(run("helm", "template", CHART.toString(), IMAGE, SOURCE, "--set=" + settings));
+        var variables = Pattern.compile("ETCD_STANDBY_(\\w+)").matcher(objects).results();
+        assertEquals(
+                List.of(flags.split(" ")),
+                variables.map(variable -> variable.group(1)).toList());
+    }
+
+    @Test
+    void upgradeThatRemovesTheSource_firstRequiresAFinishedStandby() {
+        var release = new Release(api, "standby");
+        var noSource = "--set-json=standby.endpoints=[]";
+        Predicate<String> hasHook = settings -> output(release.tryUpgrade("--dry-run=server", noSource, settings))
+                .contains("actd-require-finished");
+        release.upgrade(SOURCE);
+        assertContains("actdctl standby status", release.notes());
+        assertTrue(hasHook.test("--set=replicaCount=3"));
+        assertFalse(hasHook.test(SOURCE));
+        assertFalse(hasHook.test("--set=flags.standby-of=https://etcd:2379"));
+        release.upgrade(noSource, "--no-hooks");
+        assertFalse(hasHook.test("--set=replicaCount=3"));
     }
 
     @Test
