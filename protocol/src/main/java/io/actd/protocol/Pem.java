@@ -134,15 +134,17 @@ public final class Pem {
     }
 
     /**
-     * Reads a certificate revocation list in DER format (spec OP-115).
+     * Reads all certificate revocation lists of a file in DER or PEM format (spec OP-115).
      *
-     * @throws TlsException if the file is unreadable, or is not such a list
+     * @throws TlsException if the file is unreadable or malformed, or has no such list
      */
-    public static X509CRL revocations(Path file) throws TlsException {
+    public static List<X509CRL> revocations(Path file) throws TlsException {
         try {
-            return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(read(file)));
+            var lists = CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(read(file)));
+            if (lists.isEmpty()) throw new CRLException("the file has none");
+            return lists.stream().map(X509CRL.class::cast).toList();
         } catch (CertificateException | CRLException e) {
-            throw new TlsException(file + ": not a CRL in DER format: " + e.getMessage(), e);
+            throw new TlsException(file + ": not a CRL in DER or PEM format: " + e.getMessage(), e);
         }
     }
 

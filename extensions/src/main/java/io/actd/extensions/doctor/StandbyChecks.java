@@ -85,7 +85,8 @@ record StandbyChecks(StandbyStatus status, long unixMillis, Findings found) {
 
     private String lag() {
         long verified = status.getState().getVerifiedUnixMillis();
-        return "The lag is " + status.getLagRevisions() + " revisions and " + Findings.duration(status.getLagMillis())
+        var revisions = status.getSourceError().isEmpty() ? status.getLagRevisions() : "an unknown number of";
+        return "The lag is " + revisions + " revisions and " + Findings.duration(status.getLagMillis())
                 + ". The hashes "
                 + (verified == 0
                         ? "have not agreed yet."

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.StandbyStatus.SourceFailure;
 import io.actd.requests.RpcException;
@@ -65,15 +66,24 @@ class StandbyException extends RuntimeException {
         var cause = Stages.cause(failure);
         var text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
         if (cause instanceof SourceException call && call.kind() == SourceFailure.REJECTED) {
-            text = call.rejectsUser()
-                    ? "the source rejects the credentials of the standby: " + text
-                            + "; --standby-user or --standby-cert must name a user with the root role"
-                    : text + "; --standby-cert must be valid, not revoked, and from a CA that the source trusts";
+            text = (call.rejectsUser() ? "the source rejects the credentials of the standby: " : "") + text + "; "
+                    + remedy(call);
         }
         // The client's advice names the flags of actdctl.
         return Ascii.truncate(
-                text.replace("--endpoints", "--standby-of").replaceAll("--(cacert|cert|key)(?![\\w-])", "--standby-$1"),
+                text.replace("specify the CA with --cacert", "--cacert must have the CA that has signed it")
+                        .replace("--endpoints", "--standby-of")
+                        .replaceAll("--(cacert|cert|key)(?![\\w-])", "--standby-$1"),
                 1000,
                 "...");
+    }
+
+    private static String remedy(SourceException rejection) {
+        if (!rejection.rejectsUser()) {
+            return "--standby-cert must be valid, not revoked, and from a CA that the source trusts";
+        }
+        return rejection.is(EtcdError.AUTH_FAILED)
+                ? "--standby-password-file must have the password of --standby-user, without a byte order mark, added spaces or a second line"
+                : "--standby-user or --standby-cert must name a user with the root role";
     }
 }

@@ -112,7 +112,7 @@ class StandbyIT extends StandbyTestBase {
         }
         var file = Files.writeString(servers.newDirectory().resolve("password"), "wrong\n");
         var password = "--standby-password-file=" + file;
-        assertFirstStartFails("authentication failed", "--standby-user=root", password);
+        assertFirstStartFails("--standby-password-file must have the password", "--standby-user=root", password);
         Files.writeString(file, "pw\n");
         assertFirstStartFails("must name a user with the root role", "--standby-user=ann", password);
         assertFirstStartFails(
@@ -171,7 +171,7 @@ class StandbyIT extends StandbyTestBase {
     void firstStartWithoutTheSourcesCa_failsAndLeavesAnOrdinaryCluster() {
         startSource(ServerUnderTest.ETCD, 1);
         var config = configure(ServerUnderTest.ACTD, 1).getFirst();
-        assertStartFails("--standby-cacert", config.with("--standby-of=" + urls(source)));
+        assertStartFails("--standby-cacert must have the CA", config.with("--standby-of=" + urls(source)));
         servers.launch(config).awaitReady().put("a", "1");
     }
 

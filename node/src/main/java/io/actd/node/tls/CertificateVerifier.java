@@ -9,7 +9,6 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,18 +18,17 @@ final class CertificateVerifier extends CaTrustManager {
 
     private final RateLimiter warnings = RateLimiter.create(1);
     private final TlsSettings settings;
-    private final @Nullable X509CRL revoked;
+    private final List<X509CRL> revoked;
 
-    CertificateVerifier(TlsSettings settings, List<X509Certificate> trustedCa, @Nullable X509CRL revoked) {
+    CertificateVerifier(TlsSettings settings, List<X509Certificate> trustedCa, List<X509CRL> revoked) {
         super(trustedCa);
         this.settings = settings;
         this.revoked = revoked;
     }
 
     void checkRevocation(X509Certificate[] chain) throws CertificateException {
-        if (revoked == null) return;
         for (var certificate : chain) {
-            if (revoked.getRevokedCertificate(certificate.getSerialNumber()) != null) {
+            if (revoked.stream().anyMatch(list -> list.getRevokedCertificate(certificate.getSerialNumber()) != null)) {
                 throw new CertificateException(
                         "certificate serial " + certificate.getSerialNumber().toString(16) + " revoked");
             }

@@ -60,7 +60,7 @@ public final class TlsContext {
             @Nullable KeyMaterial own,
             @Nullable KeyMaterial outgoing,
             List<X509Certificate> trustedCa,
-            @Nullable X509CRL revoked,
+            List<X509CRL> revoked,
             CertificateVerifier trust,
             SSLContext serverContext,
             SSLContext clientContext,
@@ -110,17 +110,17 @@ public final class TlsContext {
         return file.isPresent() ? Pem.certificates(file.get()) : List.of();
     }
 
-    private @Nullable X509CRL revocations() throws TlsException {
+    private List<X509CRL> revocations() throws TlsException {
         return settings.trust().crl().isPresent()
                 ? Pem.revocations(settings.trust().crl().get())
-                : null;
+                : List.of();
     }
 
     private Loaded load(
             @Nullable KeyMaterial own,
             @Nullable KeyMaterial outgoing,
             List<X509Certificate> trustedCa,
-            @Nullable X509CRL revoked)
+            List<X509CRL> revoked)
             throws TlsException {
         try {
             var trust = new CertificateVerifier(settings, trustedCa, revoked);
@@ -320,7 +320,7 @@ public final class TlsContext {
     public SslContext clientPort(ApplicationProtocolConfig alpn) {
         var material = current();
         var context = material.clientPorts().computeIfAbsent(alpn, absent -> nettyContext(material, alpn));
-        return material.revoked() == null ? context : revocation.watching(context);
+        return material.revoked().isEmpty() ? context : revocation.watching(context);
     }
 
     /** Closes the connection of this handler within seconds of the revocation of the other side's certificate. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.common.primitives.Bytes;
 import io.actd.grpc.auth.CommonName;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.protocol.Pem;
@@ -154,7 +155,7 @@ class TlsContextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ca.crt", "server.crt"})
-    void certificateRevoked_nextConnectionIsRejected(String corruptFile) throws Exception {
+    void certificateRevokedInTheSecondList_nextConnectionIsRejected(String corruptFile) throws Exception {
         ca.revoke("crl.der", 99);
         var all = settings("server");
         var server = new TlsContext(new TlsSettings(
@@ -168,7 +169,13 @@ class TlsContextTest {
         handshake(client.client("127.0.0.1", 1), server.server());
         Files.delete(directory.resolve("crl.der"));
         Files.writeString(directory.resolve(corruptFile), "damaged");
-        ca.revoke("crl.der", 3); // the client's serial number; the CA has 1, the server 2
+        ca.revoke("first.der", 99);
+        ca.revoke("second.der", 3); // the client's serial number; the CA has 1, the server 2
+        Files.write(
+                directory.resolve("crl.der"),
+                Bytes.concat(
+                        Files.readAllBytes(directory.resolve("first.der")),
+                        Files.readAllBytes(directory.resolve("second.der"))));
         assertThrows(SSLException.class, () -> handshake(client.client("127.0.0.1", 1), server.server()));
     }
 

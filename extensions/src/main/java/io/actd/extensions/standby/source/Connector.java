@@ -49,7 +49,7 @@ record Connector(TlsOptions tls) {
             return SourceException.unreachable(reason(member, failure), failure);
         }
         if (failure instanceof IllegalArgumentException || causes.stream().anyMatch(Connector::isOwnObjection)) {
-            return SourceException.misconfigured(reason(member, failure), failure);
+            return SourceException.misconfigured("cannot use " + member + ": " + failure.getMessage(), failure);
         }
         var alert = alertIn(failure);
         if (alert.isPresent()) return rejected(member, "it sends the TLS alert " + alert.get());
