@@ -434,7 +434,7 @@ class DoctorTest {
                         "root-password-file", dir + "/password"));
         var files = List.of("m1.key", "password");
         for (var file : files) Files.move(dir.resolve(file), dir.resolve(file + ".moved"));
-        sees("[key-file]", "m1.key: no such file", "--root-password-file");
+        follow("key-file", sees("[key-file]", "m1.key: no such file", "--root-password-file"));
         for (var file : files) Files.move(dir.resolve(file + ".moved"), dir.resolve(file));
         seesNo("[key-file]");
     }
