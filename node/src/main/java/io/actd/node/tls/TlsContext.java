@@ -251,7 +251,7 @@ public final class TlsContext {
                     loadOrKeep(() -> keys(settings.certificate()), before.own(), errors),
                     loadOrKeep(() -> keys(settings.outgoing()), before.outgoing(), errors),
                     Objects.requireNonNull(loadOrKeep(this::trustedCa, before.trustedCa(), errors)),
-                    loadOrKeep(this::revocations, before.revoked(), errors));
+                    Objects.requireNonNull(loadOrKeep(this::revocations, before.revoked(), errors)));
             loadedStamp = errors.isEmpty() ? stamp : List.of();
         } catch (TlsException e) {
             errors.add(String.valueOf(e.getMessage()));

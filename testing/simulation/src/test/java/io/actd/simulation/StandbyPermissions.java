@@ -209,7 +209,8 @@ final class StandbyPermissions {
                 check(!user.hasBeen(false, startNanos), user, "was served a " + what + " that the source denies");
             } else if (is(failure, EtcdError.PERMISSION_DENIED) || is(failure, EtcdError.USER_EMPTY)) {
                 denied++;
-                boolean needsLogin = isEnabled && is(failure, EtcdError.USER_EMPTY);
+                boolean needsLogin =
+                        is(failure, EtcdError.USER_EMPTY) && !users.getFirst().hasBeen(true, startNanos);
                 check(
                         needsLogin || !user.hasBeen(true, startNanos),
                         user,
