@@ -74,6 +74,12 @@ public final class RpcClient implements AutoCloseable {
         this.token = settings.token.isEmpty() ? null : settings.token;
     }
 
+    /** Creates a client on a channel that the caller has built. The client owns it, and does not log in. */
+    public RpcClient(Settings settings, ManagedChannel channel) {
+        this(settings);
+        this.channel = channel;
+    }
+
     /**
      * Returns the URL of an endpoint that a user has given as a URL or as {@code HOST:PORT}.
      *

@@ -1,5 +1,6 @@
 package io.actd.node.aot;
 
+import io.actd.grpc.client.Channels;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import io.actd.node.config.NodeConfig;
@@ -9,9 +10,12 @@ import io.actd.node.tls.TlsSettings;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.protocol.TlsException;
 import io.grpc.Deadline;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -34,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class TrainingMember implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final String READY = "ready to serve client requests";
+    private static final int GO_WINDOW_BYTES = 64 << 10;
     private static final long STOP_SECONDS = 120;
     private static final long POLL_INTERVAL_MILLIS = 20;
 
@@ -84,6 +89,26 @@ final class TrainingMember implements AutoCloseable {
         return connect("http", null);
     }
 
+    /**
+     * Returns a client that resembles etcd's Go client. It sends the same metadata, has no deadline, and estimates the
+     * bandwidth with pings.
+     */
+    RpcClient connectLikeGo() {
+        var channel = NettyChannelBuilder.forAddress(new InetSocketAddress(HOST, clientPort))
+                .eventLoopGroup(Channels.EVENT_LOOP)
+                .channelType(NioSocketChannel.class)
+                .directExecutor()
+                .usePlaintext()
+                .userAgent("grpc-go/training")
+                .initialFlowControlWindow(GO_WINDOW_BYTES)
+                .build();
+        var tls = new TlsOptions(null, null, null, false);
+        var client = new RpcClient(
+                new RpcClient.Settings(List.of(), tls, Duration.ZERO, Duration.ZERO, "", "", ""), channel);
+        client.addHeader("client-api-version", "3.7.0");
+        return client;
+    }
+
     /** Returns a client for the TLS port, which exists only after {@link #startProcess}. */
     RpcClient connectWithTls() throws TlsException {
         return connect("https", keyFiles().certificate());
@@ -100,15 +125,8 @@ final class TrainingMember implements AutoCloseable {
         return SelfSignedCertificate.loadOrCreate(workDir.resolve("tls"), List.of(HOST), 1);
     }
 
-    /** Sends the HTTP/1 requests of one round. */
-    void useHttp() throws IOException {
-        fetch("/v3/kv/put", "{\"key\":\"anNvbg==\"}");
-        fetch("/v3/kv/range", "{\"key\":\"anNvbg==\"}");
-        fetch("/health", "");
-    }
-
     /** Sends an HTTP/1 request: a POST, or a GET if the body is empty. */
-    private void fetch(String path, String body) throws IOException {
+    void fetch(String path, String body) throws IOException {
         var connection =
                 URI.create("http://" + HOST + ":" + clientPort + path).toURL().openConnection(Proxy.NO_PROXY);
         connection.setReadTimeout(Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 1, Integer.MAX_VALUE));

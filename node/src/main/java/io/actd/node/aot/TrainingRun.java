@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +52,8 @@ public final class TrainingRun {
         ProcessHandle.of(Long.parseLong(args[3])).ifPresent(owner -> owner.onExit()
                 .thenRun(Thread.ofPlatform().unstarted(() -> System.exit(INTERRUPTED))::start));
         var deadline = Deadline.after(5, TimeUnit.MINUTES); // a slow host must not stall the build
+        CompletableFuture.delayedExecutor(deadline.timeRemaining(TimeUnit.SECONDS), TimeUnit.SECONDS, Runnable::run)
+                .execute(Thread.currentThread()::interrupt);
         var workDir = Path.of(args[1]);
         try (var trained = new TrainingMember("m1", workDir, deadline)) {
             var peers =
@@ -72,21 +75,22 @@ public final class TrainingRun {
     }
 
     private static void run(TrainingMember trained, List<TrainingMember> peers) throws IOException, TlsException {
-        try (var client = trained.connect();
+        try (var client = trained.connectLikeGo();
                 var second = peers.get(0).connect();
                 var third = peers.get(1).connect();
                 var tls = trained.connectWithTls()) {
             var members = List.of(client, second, third);
             var workload = new TrainingWorkload(client, tls);
+            var others = new TrainingClients(trained);
             long startNanos = System.nanoTime();
             System.out.println("training a leader and a follower");
             do {
                 elect(second, members);
                 workload.runRound(second);
-                trained.useHttp();
+                others.runRound();
                 elect(client, members);
                 workload.runRound(second);
-                trained.useHttp();
+                others.runRound();
             } while (System.nanoTime() - startNanos < DURATION.toNanos() / 2);
 
             System.out.println("training a single member");
@@ -99,7 +103,7 @@ public final class TrainingRun {
             startNanos = System.nanoTime();
             while (System.nanoTime() - startNanos < DURATION.toNanos() / 2) {
                 workload.runRound(client);
-                trained.useHttp();
+                others.runRound();
             }
             System.out.println("writing the cache");
         }

@@ -8,10 +8,6 @@ import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
-import io.actd.protocol.api.LeaseGrantRequest;
-import io.actd.protocol.api.LeaseGrpc;
-import io.actd.protocol.api.LeaseKeepAliveRequest;
-import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
@@ -21,8 +17,10 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -56,9 +54,7 @@ final class TrainingWorkload {
     TrainingWorkload(RpcClient client, RpcClient tls) {
         this.client = client;
         this.tls = tls;
-        var bytes = new byte[LARGE_VALUE_BYTES];
-        new SplittableRandom(0).nextBytes(bytes);
-        this.largeValue = ByteString.copyFrom(bytes);
+        this.largeValue = randomBytes(LARGE_VALUE_BYTES);
         this.object = largeValue.substring(0, 4096);
         this.watch = watchObjects(client, 0);
         Thread.ofPlatform().daemon().start(() -> {
@@ -70,24 +66,30 @@ final class TrainingWorkload {
         });
     }
 
+    static ByteString randomBytes(int length) {
+        var bytes = new byte[length];
+        new SplittableRandom(0).nextBytes(bytes);
+        return ByteString.copyFrom(bytes);
+    }
+
     private static RpcStream<WatchRequest, WatchResponse> watchObjects(RpcClient via, long startRevision) {
         var create = WatchCreateRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(OBJECTS))
                 .setRangeEnd(ByteString.copyFromUtf8(OBJECTS_END))
                 .setPrevKv(startRevision == 0)
                 .setStartRevision(startRevision);
-        var stream = via.stream(WatchGrpc.getWatchMethod());
+        var stream = via.stream(WatchGrpc.getWatchMethod(), "hasleader", "true");
         stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
         return stream;
     }
 
     /** Returns the next response of a stream, or null after the last one. */
-    private <R> @Nullable R next(RpcStream<?, R> stream) {
-        return stream.next(client.settings().callTimeout().toNanos());
+    private static <R> @Nullable R next(RpcStream<?, R> stream) {
+        return stream.next(Long.MAX_VALUE);
     }
 
     /**
-     * Runs one round of puts, ranges, watches and leases, and then compacts.
+     * Runs one round of puts, ranges and watches, and then compacts.
      *
      * @param peer writes through another member, if there is one
      */
@@ -100,16 +102,15 @@ final class TrainingWorkload {
         client.callMany(KVGrpc.getRangeMethod(), number -> range(smallKey(number)), KEYS, IN_FLIGHT);
         updateAndList(client, KEYS);
         updateAndList(tls, KEYS / 4);
+        updateOneByOne(peer);
         watch.send(
                 WatchRequest.newBuilder()
                         .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                         .build(),
                 false);
-        try (var late = new RpcClient(client.settings())) {
-            var history = watchObjects(late, revision);
+        try (var history = watchObjects(client, revision)) {
             while (Objects.requireNonNull(next(history)).getEventsCount() == 0) {}
         }
-        useLease();
         client.callMany(KVGrpc.getPutMethod(), this::putLarge, IN_FLIGHT, 4);
         overload();
         client.call(
@@ -118,6 +119,18 @@ final class TrainingWorkload {
         client.call(
                 KVGrpc.getCompactMethod(),
                 CompactionRequest.newBuilder().setRevision(revision).build());
+    }
+
+    /** Sends the load of most clusters, in which no request shares a batch with another. */
+    private void updateOneByOne(RpcClient peer) {
+        for (int number = 0; number < IN_FLIGHT; number++) {
+            var key = objectKey(number);
+            var revisions = new HashMap<ByteString, Long>();
+            client.call(KVGrpc.getRangeMethod(), range(key))
+                    .getKvsList()
+                    .forEach(kv -> revisions.put(key, kv.getModRevision()));
+            (number % 2 == 0 ? client : peer).call(KVGrpc.getTxnMethod(), update(key, revisions));
+        }
     }
 
     private void updateAndList(RpcClient via, int count) {
@@ -145,9 +158,15 @@ final class TrainingWorkload {
 
     /** Makes the member reject calls. It would otherwise compile its busiest code again when it has the least time. */
     private void overload() {
-        var usual = client.settings();
-        var settings =
-                new RpcClient.Settings(usual.endpoints(), usual.tls(), usual.dialTimeout(), SHORT_TIMEOUT, "", "", "");
+        var usual = tls.settings();
+        var settings = new RpcClient.Settings(
+                List.of(URI.create("http://" + usual.endpoints().getFirst().getAuthority())),
+                usual.tls(),
+                usual.dialTimeout(),
+                SHORT_TIMEOUT,
+                "",
+                "",
+                "");
         try (var impatient = new RpcClient(settings)) {
             var calls = IntStream.range(0, 2 * KEYS)
                     .mapToObj(number -> impatient.start(KVGrpc.getPutMethod(), put(number % KEYS)))
@@ -167,20 +186,6 @@ final class TrainingWorkload {
                 .setKey(objectKey(number))
                 .setValue(largeValue)
                 .build();
-    }
-
-    private void useLease() {
-        long id = client.call(
-                        LeaseGrpc.getLeaseGrantMethod(),
-                        LeaseGrantRequest.newBuilder().setTTL(60).build())
-                .getID();
-        client.call(KVGrpc.getPutMethod(), put(0).toBuilder().setLease(id).build());
-        client.call(
-                LeaseGrpc.getLeaseKeepAliveMethod(),
-                LeaseKeepAliveRequest.newBuilder().setID(id).build());
-        client.call(
-                LeaseGrpc.getLeaseRevokeMethod(),
-                LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 
     private PutRequest put(int number) {
