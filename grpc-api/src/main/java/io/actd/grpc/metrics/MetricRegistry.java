@@ -23,8 +23,6 @@ import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
-import io.prometheus.metrics.model.snapshots.UnknownSnapshot.UnknownDataPointSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,8 +48,10 @@ public final class MetricRegistry {
             .withoutExemplars()
             .build();
 
-    /** The {@code .0} of a sample or a bucket bound that is an integer. */
-    private static final Pattern ZERO_FRACTION = Pattern.compile("(?md)\\.0(?:$|(?=\"})(?<=le=\"\\d{1,7}\\.0))");
+    /** The end of a bucket bound that is an integer. It begins with a literal, for which the search is fast. */
+    private static final Pattern INTEGER_BOUND = Pattern.compile("\\.0\"\\}(?<=le=\"\\d{1,7}\\.0\"\\})");
+
+    private static final int USUAL_BYTES = 256 << 10;
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final List<Function<Viewer, Collector>> perViewer = new CopyOnWriteArrayList<>();
@@ -62,32 +62,14 @@ public final class MetricRegistry {
 
     /** Registers a counter with these label names. It keeps its name even if that does not end with {@code _total}. */
     public MetricFamily<CounterDataPoint> counters(String name, String help, String... labels) {
-        var counter =
-                named(Counter.builder(), name, help, labels).withoutExemplars().build();
-        registry.register(name.endsWith("_total") ? counter : untyped(name, help, counter));
-        return new MetricFamily<>(counter, DISCARDED_COUNTER);
+        var series = new CounterSeries(name, help, List.of(labels));
+        registry.register(series);
+        return new MetricFamily<>(series::add, series::remove, DISCARDED_COUNTER);
     }
 
     private static <B extends MetricWithFixedMetadata.Builder<B, ?>> B named(
             B builder, String name, String help, String[] labels) {
         return builder.name(name).help(help).labelNames(labels);
-    }
-
-    /**
-     * Returns a collector that exports a counter as an untyped metric. The library appends {@code _total} to the name
-     * of a counter. Some of etcd's counters lack it, and keep their names this way.
-     */
-    private static Collector untyped(String name, String help, Counter counter) {
-        return () -> {
-            var snapshot = UnknownSnapshot.builder().name(name).help(help);
-            for (var point : counter.collect().getDataPoints()) {
-                snapshot.dataPoint(UnknownDataPointSnapshot.builder()
-                        .labels(point.getLabels())
-                        .value(point.getValue())
-                        .build());
-            }
-            return snapshot.build();
-        };
     }
 
     /** Registers a counter that is read at each scrape; its name ends with {@code _total}. */
@@ -108,7 +90,7 @@ public final class MetricRegistry {
     public MetricFamily<GaugeDataPoint> gauges(String name, String help, String... labels) {
         var gauge =
                 named(Gauge.builder(), name, help, labels).withoutExemplars().register(registry);
-        return new MetricFamily<>(gauge, DISCARDED_GAUGE);
+        return new MetricFamily<>(gauge::labelValues, gauge::remove, DISCARDED_GAUGE);
     }
 
     /** Registers a gauge that is read at each scrape; the source may be slow, but must not fail. */
@@ -146,7 +128,7 @@ public final class MetricRegistry {
                 .classicUpperBounds(Doubles.toArray(buckets.bounds()))
                 .withoutExemplars()
                 .register(registry);
-        return new MetricFamily<>(histogram, DISCARDED_HISTOGRAM);
+        return new MetricFamily<>(histogram::labelValues, histogram::remove, DISCARDED_HISTOGRAM);
     }
 
     /** Adds the {@code process_} metrics of the Prometheus client. */
@@ -176,14 +158,17 @@ public final class MetricRegistry {
      * such as {@code etcd_server_is_leader 1}, and some collectors drop untyped metrics.
      */
     private static String asEtcd(String text) {
-        return ZERO_FRACTION.matcher(text).replaceAll("").replace(" untyped\n", " counter\n");
+        return INTEGER_BOUND
+                .matcher(text.replace(".0\n", "\n"))
+                .replaceAll("\"}")
+                .replace(" untyped\n", " counter\n");
     }
 
     private byte[] encode(ExpositionFormatWriter writer, Viewer viewer) {
         var all = Stream.concat(registry.scrape().stream(), perViewer.stream().map(gauge -> gauge.apply(viewer)
                 .collect()));
         var snapshots = new MetricSnapshots(all.toList());
-        var out = new ByteArrayOutputStream();
+        var out = new ByteArrayOutputStream(USUAL_BYTES);
         UncheckedIo.run(() -> writer.write(out, snapshots, EscapingScheme.UNDERSCORE_ESCAPING));
         return out.toByteArray();
     }
