@@ -304,6 +304,11 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public void linearizableRead(ReadTask task) {
+        var loop = task.eventLoop();
+        if (loop != null && loop.isCurrent().getAsBoolean() && isCurrentAsLoneVoter()) {
+            task.run();
+            return;
+        }
         if (waitingReads.size() >= MAX_WAITING_READS) {
             task.reject(EtcdError.TOO_MANY_REQUESTS);
             return;
@@ -313,6 +318,21 @@ final class MemberFacade implements MemberApi {
         waitingReads.put(id, task); // before the check, so that a concurrent close cannot miss it
         if (closed) read.reject(EtcdError.STOPPED);
         else actors().raftNode().tell(new RaftNode.Read(read, clock.nanoTime()));
+    }
+
+    /**
+     * Returns whether this member has applied all that is committed, and knows that without Raft. Nobody else can
+     * commit while it is the only voter, and it publishes its commit index before any peer learns of it.
+     */
+    private boolean isCurrentAsLoneVoter() {
+        var raft = status;
+        var state = state();
+        return raft.isLeader()
+                && state.appliedTerm() == raft.term()
+                && state.appliedIndex() >= raft.commitIndex()
+                && state.membership().isLoneVoter(memberId)
+                && raft == status
+                && !closed;
     }
 
     /**

@@ -178,13 +178,13 @@ final class MemberSpawner {
         var settings =
                 LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
         var leases = new Lessor.Dependencies(facade, facade, settings, environment.clock(), dependencies.metrics());
-        return spawnRestarting(Lessor.create(leases), "lessor");
+        return spawnRestarting(Lessor.create(leases), "lessor", Lessor.DISPATCHER);
     }
 
     private ActorRef<LeaderForwarder.Command> spawnForwarder(ActorRef<Lessor.Command> lessor) {
         var forwarding = new LeaderForwarder.Dependencies(
                 facade, facade::proposeChange, lessor, peers, config, environment.clock(), dependencies.metrics());
-        return spawnRestarting(LeaderForwarder.create(forwarding), "forwarder");
+        return spawnRestarting(LeaderForwarder.create(forwarding), "forwarder", Lessor.DISPATCHER);
     }
 
     private ActorRef<CorruptionChecker.Command> spawnCorruptionChecker() {

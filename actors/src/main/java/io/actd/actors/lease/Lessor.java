@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.Signal;
@@ -43,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * a leader change.
  */
 public final class Lessor extends AbstractTimerBehavior<Lessor.Command> {
+    /** The dispatcher for the lessor, and for the actor that passes keep-alives to it. */
+    public static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.lease-dispatcher");
+
     /** Messages to the lessor. */
     public sealed interface Command {}
 

@@ -1,6 +1,10 @@
 package io.actd.actors.peer;
 
+import io.actd.persistence.environment.Clock;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * Sends messages to peers; {@link PeerListener} receives theirs. Messages arrive at most once, and in order per peer
@@ -37,6 +41,17 @@ public interface PeerTransport {
      * respond to it to receive that change.
      */
     void introduce(PeerAddress member);
+
+    /**
+     * Runs a short task after a delay. A transport with an event loop uses its timer, which wakes no further thread.
+     *
+     * @param clock measures the delay otherwise
+     * @return its {@code cancel} returns whether the task will not run
+     */
+    default Future<?> schedule(Clock clock, Duration delay, Runnable task) {
+        clock.schedule(delay, task);
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** Names the Raft leader, whose Pekko cluster this member joins; 0 if there is none. Called when it changes. */
     default void leader(long memberId) {}

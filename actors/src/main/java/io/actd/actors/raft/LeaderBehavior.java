@@ -42,8 +42,10 @@ final class LeaderBehavior extends RoleBehavior {
                 new SnapshotSenders<>(context, dependencies.snapshots(), driver.transferIds, RaftNode.FromSender::new);
         this.heartbeats =
                 new HeartbeatMonitor(dependencies.metrics(), clock, config.heartbeat(), config.electionTimeout());
-        this.coalescer = new MessageCoalescer(
-                clock, driver.raft()::membership, this::sendNow, () -> self.tell(new RaftNode.DelayedMessagesDue()));
+        Runnable onDue = () -> self.tell(new RaftNode.DelayedMessagesDue());
+        this.coalescer = new MessageCoalescer(clock, driver.raft()::membership, this::sendNow, () -> dependencies
+                .peers()
+                .schedule(clock, MessageCoalescer.DELAY, onDue));
         dependencies.applier().lessor().tell(new Lessor.Promoted(driver.status().term()));
     }
 

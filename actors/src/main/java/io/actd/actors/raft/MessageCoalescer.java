@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -83,8 +84,8 @@ final class MessageCoalescer {
     private final Clock clock;
     private final Supplier<Membership> membership;
     private final Consumer<Message> network;
-    private final Runnable onDue;
-    private boolean timerRunning;
+    private final Supplier<Future<?>> newTimer;
+    private @Nullable Future<?> timer;
 
     private long readRound;
 
@@ -96,13 +97,14 @@ final class MessageCoalescer {
     /**
      * Creates a coalescer that sends to {@code network}.
      *
-     * @param onDue runs on a timer thread when {@link #sendDue} should be called
+     * @param newTimer starts a timer that has {@link #sendDue} called after {@link #DELAY}
      */
-    MessageCoalescer(Clock clock, Supplier<Membership> membership, Consumer<Message> network, Runnable onDue) {
+    MessageCoalescer(
+            Clock clock, Supplier<Membership> membership, Consumer<Message> network, Supplier<Future<?>> newTimer) {
         this.clock = clock;
         this.membership = membership;
         this.network = network;
-        this.onDue = onDue;
+        this.newTimer = newTimer;
     }
 
     void send(Message message) {
@@ -152,6 +154,7 @@ final class MessageCoalescer {
         if (round != readRound || isMajority(confirmed) || !membership.get().isVoter(from)) return;
         confirmed.add(from);
         if (isMajority(confirmed)) peers.values().forEach(peer -> peer.heartbeat.message = null);
+        stopIdleTimer();
     }
 
     /** Records that a peer has synced up to this index, before the Raft core learns of it. */
@@ -159,6 +162,7 @@ final class MessageCoalescer {
         var peer = peer(from);
         peer.matchIndex = matchIndex;
         if (peer.notice.message != null && !peer.needs(peer.notice.message)) peer.notice.message = null;
+        stopIdleTimer();
     }
 
     /** Records that a client of a peer waits for this index to be committed. */
@@ -169,7 +173,7 @@ final class MessageCoalescer {
 
     /** Sends the messages whose delay has elapsed. */
     void sendDue() {
-        timerRunning = false;
+        timer = null;
         for (var peer : peers.values()) {
             peer.notice.sendIfDue();
             peer.heartbeat.sendIfDue();
@@ -186,8 +190,16 @@ final class MessageCoalescer {
     }
 
     private void startTimer() {
-        if (!timerRunning) clock.schedule(DELAY, onDue);
-        timerRunning = true;
+        if (timer == null) timer = newTimer.get();
+    }
+
+    /** Stops the timer if no message waits for it, so that it does not wake Raft's thread. */
+    private void stopIdleTimer() {
+        if (timer == null) return;
+        for (var peer : peers.values()) {
+            if (peer.notice.message != null || peer.heartbeat.message != null) return;
+        }
+        if (timer.cancel(false)) timer = null;
     }
 
     private void sendNow(Message message) {

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,8 +26,17 @@ class MessageCoalescerTest {
     private final ManualClock clock = ManualClock.nearOverflow();
     private final List<String> sent = new ArrayList<>();
     private final MessageCoalescer coalescer = new MessageCoalescer(
-            clock, () -> Membership.of(Set.of(1L, 2L, 3L), Set.of(4L)), message -> sent.add(text(message)), this::due);
+            clock,
+            () -> Membership.of(Set.of(1L, 2L, 3L), Set.of(4L)),
+            message -> sent.add(text(message)),
+            this::startTimer);
     private int timesDue;
+
+    private Future<?> startTimer() {
+        var timer = new FutureTask<>(this::due, null);
+        clock.schedule(MessageCoalescer.DELAY, timer);
+        return timer;
+    }
 
     private void due() {
         timesDue++;
@@ -167,6 +178,15 @@ class MessageCoalescerTest {
         coalescer.onHeartbeatResponse(3, 2);
         pass(MessageCoalescer.DELAY);
         assertEquals(List.of("3 round 2"), sent);
+    }
+
+    @Test
+    void delayedNoticeBecomesNeedless_timerWakesNobody() {
+        committed(2, 7);
+        append(2, 8, 7);
+        coalescer.onAcknowledged(2, 8);
+        pass(MessageCoalescer.DELAY);
+        assertEquals(0, timesDue);
     }
 
     @Test

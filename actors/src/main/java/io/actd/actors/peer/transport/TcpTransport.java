@@ -9,12 +9,14 @@ import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.peer.PeerUrl;
 import io.actd.actors.peer.pekkocluster.ReachabilityMonitor;
 import io.actd.actors.supervision.Supervision;
+import io.actd.persistence.environment.Clock;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest.OpenChannel;
 import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.actd.protocol.peer.PeerProto.Hello;
 import io.netty.channel.Channel;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -23,6 +25,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -139,6 +144,15 @@ final class TcpTransport implements PeerTransport {
                 props.withDispatcherFromConfig(DISPATCHER));
         context.listener().onActorStarted(actor);
         return actor;
+    }
+
+    @Override
+    public Future<?> schedule(Clock clock, Duration delay, Runnable task) {
+        try {
+            return dialer.io().eventLoop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            return PeerTransport.super.schedule(clock, delay, task);
+        }
     }
 
     private void spawn(PeerAddress member) {
