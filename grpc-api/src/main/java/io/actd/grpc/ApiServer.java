@@ -2,6 +2,7 @@ package io.actd.grpc;
 
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.auth.PasswordHasher;
+import io.actd.grpc.call.StreamedBody;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
@@ -69,6 +70,10 @@ public final class ApiServer {
      * and its stage never fails.
      */
     public Function<HttpRequest, CompletionStage<HttpResponse>> handler(TrafficType traffic) {
+        return router(traffic).andThen(response -> response.thenApply(StreamedBody::intoEntity));
+    }
+
+    private RequestRouter router(TrafficType traffic) {
         return new RequestRouter(grpcHandler, httpEndpoints, statusGate, materializer, traffic);
     }
 
@@ -81,7 +86,7 @@ public final class ApiServer {
     public ClientPort bind(ListenEndpoint endpoint, TrafficType traffic) throws IOException {
         return new ClientPort(
                 endpoint,
-                handler(traffic),
+                router(traffic),
                 classifier,
                 processor.system(),
                 config,

@@ -25,7 +25,6 @@ import io.actd.statemachine.operation.Operation.Work;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -73,9 +72,6 @@ public final class Call implements Requester {
     private final CallTimes times;
     private final long startNanos;
     private final CompletableFuture<GrpcStatus> ended;
-
-    @Nullable
-    ResponseWriter writer;
 
     private ClientMemory memory;
     /** Accounts for the request as long as a step refers to it. */
@@ -212,6 +208,11 @@ public final class Call implements Requester {
         }
     }
 
+    /** Ends the client's call at once, because its stream can send nothing more. */
+    void abort(RpcException failure) {
+        failNow(firstFailure(failure));
+    }
+
     private synchronized RpcException firstFailure(RpcException failure) {
         if (delayedFailure == null) delayedFailure = failure;
         return delayedFailure;
@@ -294,39 +295,6 @@ public final class Call implements Requester {
     public void releaseWhenSent(Runnable release) {
         var lifetime = caller.origin().lifetime();
         onClose(lifetime == null ? release : () -> lifetime.released().thenRun(release));
-    }
-
-    // The responses of a streaming call.
-
-    /**
-     * Shows a response to the observers.
-     *
-     * @throws RpcException if the member must not send it, because its store is corrupt
-     */
-    void beforeSending(ResponseBody response) {
-        if (member().state().isCorrupt()
-                && !response.isProgressNotification()
-                && policy.consistency() != Consistency.LEADER) {
-            throw new RpcException(EtcdError.STORE_CORRUPT);
-        }
-        observers.onResponse(response);
-    }
-
-    /**
-     * Writes responses to the client's connection on this thread, instead of emitting them from the call's source.
-     *
-     * @return see {@link ResponseWriter#write}; null if the transport takes responses only from the source
-     */
-    public @Nullable CompletableFuture<Void> tryWrite(List<ResponseBody> batch) {
-        if (writer == null) return null;
-        try {
-            // This failure may reach the client before that of the call does, so it must have the same status.
-            if (hasEnded()) throw new RpcException(ended.resultNow());
-            batch.forEach(this::beforeSending);
-            return writer.write(batch);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     // The caller.

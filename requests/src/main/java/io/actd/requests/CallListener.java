@@ -71,17 +71,11 @@ public interface CallListener {
         /**
          * Reports a request of a streaming call. The request of a unary call is {@code call.operation().request()}.
          *
-         * @return null to serve the request at once, or a stage for which it must wait if this observer
-         *     {@link #delaysRequests}
+         * @return null to serve the request at once, or a stage for which it must wait
          * @throws RequestException to fail the stream
          */
         default @Nullable CompletionStage<?> onRequest(Message request) {
             return null;
-        }
-
-        /** Returns whether {@link #onRequest} may make a request wait. The stream then reads one request ahead. */
-        default boolean delaysRequests() {
-            return false;
         }
 
         /**

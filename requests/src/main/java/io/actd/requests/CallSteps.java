@@ -411,10 +411,9 @@ final class CallSteps {
             step.accept(future.resultNow());
             return;
         }
-        future.handle((value, failure) -> {
+        Stages.onOutcome(future, (value, failure) -> {
             if (failure == null) run(() -> step.accept(value));
             else completeExceptionally(failure);
-            return null;
         });
     }
 

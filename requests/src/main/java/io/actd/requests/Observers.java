@@ -110,10 +110,6 @@ public final class Observers {
         if (failure != null) throw failure;
     }
 
-    boolean delaysRequests() {
-        return all.stream().anyMatch(CallListener.Observer::delaysRequests);
-    }
-
     /** Reports a request of a stream. Returns a stage for which it must wait, or null. */
     @Nullable
     CompletionStage<?> onRequest(Message request) {

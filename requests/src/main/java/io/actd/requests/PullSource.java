@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PullSource {
     /** How long a client may read nothing, because the cursor holds memory and old records meanwhile. */
-    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
+    static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     /**
      * An open response.

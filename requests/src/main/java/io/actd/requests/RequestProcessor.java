@@ -1,9 +1,9 @@
 package io.actd.requests;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.api.Fitness;
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
@@ -19,13 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry for every request of a member, whatever transport it came from. It runs {@link CallSteps} for each request,
@@ -105,73 +106,38 @@ public final class RequestProcessor {
     }
 
     /**
-     * Serves a client's call with a stream of responses.
+     * Begins a client's call with a stream of responses.
      *
+     * @return serves the call. It must be given the transport once, even if the client has gone by then
      * @throws RpcException if the call is rejected before it starts (spec O-3)
      */
-    public <Q extends Message> Source<ResponseBody, NotUsed> serve(
-            RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
-        return serveStream(method, requests, CallSteps.accept(this, method, method.prototype(), caller));
-    }
-
-    /**
-     * Like {@code serve}, for a transport that lets a watch write to its connection without a stream stage between.
-     * Apply the function once, when the response has begun. Its source writes all responses, and emits nothing.
-     */
-    public <Q extends Message> Function<ResponseWriter, Source<Void, NotUsed>> serveToWriter(
-            RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
+    public <Q extends Message> Consumer<StreamTransport<Q>> open(RpcMethod<Q> method, Caller caller) {
         var call = CallSteps.accept(this, method, method.prototype(), caller);
-        var responses = serveStream(method, requests, call);
-        return writer -> {
-            call.writer = writer;
-            return writer.writeAll(responses);
+        if (call.hasEnded() || !authenticator.needsVerification(caller)) {
+            var admitted = new CallSteps(call).admitStream(null);
+            if (admitted.isCompletedExceptionally()) throw RpcException.of(admitted.exceptionNow());
+            return transport -> handleWhen(admitted, method, call, StreamLifecycle.start(call, transport));
+        }
+        return transport -> {
+            var stream = StreamLifecycle.start(call, transport);
+            // The transport no longer accounts for a request that it has read, so the call does while it waits.
+            var admitted = stream.peek()
+                    .thenCompose(first -> new CallSteps(call).admitStream(first.orElse(method.prototype())));
+            handleWhen(admitted, method, call, stream);
         };
     }
 
-    private <Q extends Message> Source<ResponseBody, NotUsed> serveStream(
-            RpcMethod<Q> method, Source<Q, NotUsed> requests, Call call) {
-        if (call.hasEnded() || !authenticator.needsVerification(call.caller())) {
-            return requests.via(respondWhen(new CallSteps(call).admitStream(null), method, call))
-                    .via(new StreamLifecycle(call));
-        }
-        // The transport no longer accounts for a request that has arrived completely, so the call does while it waits.
-        return requests.flatMapPrefix(1, first -> {
-                    var admitted = new CallSteps(call).admitStream(Iterables.getFirst(first, method.prototype()));
-                    return Flow.<Q>create().prepend(Source.from(first)).via(respondWhen(admitted, method, call));
-                })
-                .via(new StreamLifecycle(call));
+    /** Like {@link #open}, with a Pekko stream as the transport. */
+    public <Q extends Message> Source<ResponseBody, NotUsed> serve(
+            RpcMethod<Q> method, Source<Q, NotUsed> requests, Caller caller) {
+        return requests.via(StreamStage.flow(open(method, caller)));
     }
 
-    private static <Q extends Message> Flow<Q, ResponseBody, ?> respondWhen(
-            CompletableFuture<?> admitted, RpcMethod<Q> method, Call call) {
-        if (admitted.isCompletedExceptionally()) throw RpcException.of(admitted.exceptionNow());
-        return admitted.isDone()
-                ? responses(method, call)
-                : Flow.completionStageFlow(admitted.thenApply(done -> responses(method, call)));
-    }
-
-    private static <Q extends Message> Flow<Q, ResponseBody, NotUsed> responses(RpcMethod<Q> method, Call call) {
-        Flow<Q, Q, NotUsed> requests = observed(call.observers());
-        var handler = method.handler();
-        if (handler != null) return requests.via(handler.serve(call));
-        // Lazy, because a failed source would fail the stream at once, even if a request arrives.
-        var missing = GrpcStatus.internal("grpc: received no request message");
-        return requests.orElse(Source.lazySource(() -> Source.<Q>failed(new RpcException(missing))))
-                .take(1)
-                .flatMapConcat(request -> CallSteps.open(
-                        call, (StreamOperation) method.operation().apply(request, call.caller())));
-    }
-
-    private static <Q extends Message> Flow<Q, Q, NotUsed> observed(Observers observers) {
-        if (!observers.delaysRequests()) {
-            return Flow.fromFunction(request -> {
-                observers.onRequest(request);
-                return request;
-            });
-        }
-        return Flow.<Q>create().mapAsync(1, request -> {
-            var wait = observers.onRequest(request);
-            return wait == null ? CompletableFuture.completedFuture(request) : wait.thenApply(done -> request);
+    private static <Q extends Message> void handleWhen(
+            CompletableFuture<?> admitted, RpcMethod<Q> method, Call call, StreamTransport<Q> stream) {
+        admitted.thenRun(() -> method.newHandler(call, stream).start()).exceptionally(failure -> {
+            stream.close(RpcException.of(failure));
+            return null;
         });
     }
 
@@ -186,11 +152,23 @@ public final class RequestProcessor {
         return new CallSteps(Call.ofMember(this, operation, self, term)).serve(body -> body.toSmall(responseType));
     }
 
+    /**
+     * Like {@link #call}, for a check whose result goes to a connection.
+     *
+     * @param eventLoop the thread of that connection, on which the call continues after it has waited; null for none
+     */
+    public CompletableFuture<Message> callOn(@Nullable EventLoop eventLoop, Operation operation) {
+        var caller = Caller.of(new Caller.Origin(null, self.origin().memory(), null, eventLoop), self.credentials());
+        return new CallSteps(Call.ofMember(this, operation, caller, 0)).serve(body -> body.toSmall(Message.class));
+    }
+
     /** Like {@link #call}, for a stream. Each materialization is a new call. */
     public Source<ResponseBody, NotUsed> stream(StreamOperation operation) {
         return Source.single(operation).flatMapConcat(same -> {
             var call = Call.ofMember(this, operation, self, 0);
-            return CallSteps.open(call, operation).via(new StreamLifecycle(call));
+            return Source.single(operation.request()).via(StreamStage.<Message>flow(transport -> new SourceHandler<>(
+                            call, StreamLifecycle.start(call, transport), request -> operation)
+                    .start()));
         });
     }
 

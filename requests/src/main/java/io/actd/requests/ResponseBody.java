@@ -4,15 +4,14 @@ import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.EtcdError;
 import java.util.List;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One response on its way to a client: a message in memory, or one that is {@link Streamed} from the store.
  *
  * <p>The response to a unary call owns its memory until its {@link #release} runs. The responses of a stream are
- * accounted by the stream, until the next one is pulled.
+ * accounted by the stream, until they are written.
  */
 public interface ResponseBody {
     /** The size of the parts in which a large message of a stream is handed to its connection. */
@@ -20,8 +19,11 @@ public interface ResponseBody {
 
     /** A response that is read from the store while it is sent, because it may not fit into memory. */
     interface Streamed extends ResponseBody {
-        /** Returns a source that writes the response as fast as the sink takes it, and emits nothing. Use it once. */
-        Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format);
+        /**
+         * Writes the response as fast as the sink takes it. Call it once. The future fails if the client has gone or
+         * the store cannot be read.
+         */
+        CompletableFuture<Void> writeTo(ResponseSink sink, ResponseFormat format);
     }
 
     /** Returns the body for a message of a stream. */

@@ -6,10 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Writes the responses of one stream to its connection, as fast as the client reads them. Small responses share a
@@ -22,18 +20,23 @@ public final class ResponseWriter {
 
     private final ResponseSink sink;
     private final ResponseFormat format;
-    private final Materializer materializer;
+    private final Executor pool;
 
     // What is left of the batch: the parts of the response that is being written, and the responses after it. Guarded
     // by this.
     private final Queue<Encoding> parts = new ArrayDeque<>(0);
     private final Queue<ResponseBody> responses = new ArrayDeque<>(0);
-    private boolean failed;
+    private boolean closed;
 
-    public ResponseWriter(ResponseSink sink, ResponseFormat format, Materializer materializer) {
+    /**
+     * Creates the writer of one stream.
+     *
+     * @param pool continues a batch after the client has read
+     */
+    public ResponseWriter(ResponseSink sink, ResponseFormat format, Executor pool) {
         this.sink = sink;
         this.format = format;
-        this.materializer = materializer;
+        this.pool = pool;
     }
 
     /** Splits bytes into parts of {@link ResponseBody#CHUNK_BYTES}, without copying them. */
@@ -45,20 +48,14 @@ public final class ResponseWriter {
         return parts;
     }
 
-    /** Returns a source that writes all these responses, and emits nothing. */
-    public Source<Void, NotUsed> writeAll(Source<ResponseBody, NotUsed> stream) {
-        return stream.mapAsync(1, response -> write(List.of(response))).mapError(Throwable.class, this::onFailure);
-    }
-
     /**
-     * Drops the unwritten responses, and returns the failure. No budget accounts for the responses of a call that has
-     * failed, so they must not wait for a client that does not read.
+     * Drops the unwritten responses. No budget accounts for the responses of a call that has ended, so they must not
+     * wait for a client that does not read.
      */
-    private synchronized Throwable onFailure(Throwable failure) {
-        failed = true;
+    public synchronized void close() {
+        closed = true;
         parts.clear();
         responses.clear();
-        return failure;
     }
 
     /**
@@ -68,24 +65,19 @@ public final class ResponseWriter {
      * @param batch responses that are in memory, or a single one that is {@link ResponseBody.Streamed}
      */
     public synchronized CompletableFuture<Void> write(List<ResponseBody> batch) {
-        if (batch.getFirst() instanceof ResponseBody.Streamed stored) {
-            return stored.writeTo(sink, format)
-                    .run(materializer)
-                    .toCompletableFuture()
-                    .thenApply(done -> null);
-        }
-        if (!failed) responses.addAll(batch);
+        if (batch.getFirst() instanceof ResponseBody.Streamed stored) return stored.writeTo(sink, format);
+        if (!closed) responses.addAll(batch);
         return writeRest();
     }
 
     private synchronized CompletableFuture<Void> writeRest() {
-        if (failed) return CompletableFuture.failedFuture(new RpcException(GrpcStatus.CONTEXT_CANCELED));
+        if (closed) return CompletableFuture.failedFuture(new RpcException(GrpcStatus.CONTEXT_CANCELED));
         while (true) {
             var written = writeBuffer();
             if (parts.isEmpty() && responses.isEmpty()) return written;
             // The future completes on an event loop, which is no place to encode a large response.
             if (written.state() != Future.State.SUCCESS) {
-                return written.thenComposeAsync(done -> writeRest(), materializer.executionContext());
+                return written.thenComposeAsync(done -> writeRest(), pool);
             }
         }
     }

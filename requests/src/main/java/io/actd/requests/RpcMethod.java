@@ -11,8 +11,6 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +30,7 @@ public record RpcMethod<Q extends Message>(
     /** Serves a bidirectional stream. It passes each request to {@link Call#execute} or {@link Call#authorize}. */
     @FunctionalInterface
     public interface Handler<Q> {
-        Flow<Q, ResponseBody, NotUsed> serve(Call call);
+        StreamHandler<Q> create(Call call, StreamTransport<Q> transport);
     }
 
     /**
@@ -61,6 +59,13 @@ public record RpcMethod<Q extends Message>(
     /** Returns a copy that the JSON gateway serves at these paths instead. */
     public RpcMethod<Q> at(String... paths) {
         return new RpcMethod<>(descriptor, prototype, operation, handler, List.of(paths));
+    }
+
+    /** Returns the handler for one call of a method that has a stream of responses. */
+    StreamHandler<Q> newHandler(Call call, StreamTransport<Q> transport) {
+        if (handler != null) return handler.create(call, transport);
+        return new SourceHandler<>(
+                call, transport, request -> (StreamOperation) operation.apply(request, call.caller()));
     }
 
     /** Returns the path of the method in gRPC, such as {@code /etcdserverpb.KV/Range}. */

@@ -2,14 +2,10 @@ package io.actd.requests;
 
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.UncheckedIo;
-import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.range.ResponseReader;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
 
 /** The response to a unary call, read from the store while it is sent. */
 record StoredBody(ResponseReader reader, int sizeBytes, Runnable release, Call call) implements ResponseBody.Streamed {
@@ -33,25 +29,25 @@ record StoredBody(ResponseReader reader, int sizeBytes, Runnable release, Call c
     }
 
     /**
-     * Returns a source that reads the response chunk by chunk, and writes it to the sink. Over gRPC, this copies each
-     * record once, from the cache to the connection.
+     * Reads the response chunk by chunk, and writes it to the sink. Over gRPC, this copies each record once, from the
+     * cache to the connection.
      */
     @Override
-    public Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format) {
+    public CompletableFuture<Void> writeTo(ResponseSink sink, ResponseFormat format) {
         var transcoder = format.transcoder(message().getDescriptorForType(), sizeBytes);
-        var cursor = new PullSource.Cursor<CompletionStage<Void>>(
-                () -> {
-                    for (int count = 1; ; count++) {
-                        var chunk = reader.next();
-                        if (chunk == null) return null;
-                        var written = sink.write(transcoder.apply(chunk), 0);
-                        if (count == CHUNKS_PER_TASK || written.state() != Future.State.SUCCESS) return written;
-                    }
-                },
-                release);
-        return PullSource.of(() -> CompletableFuture.completedFuture(cursor), call.executor(Operation.Work.CHUNK))
-                .mapAsync(1, written -> written)
-                .mapError(RuntimeException.class, call::responseError);
+        WriteLoop.Step step = () -> {
+            for (int count = 1; ; count++) {
+                var chunk = reader.next();
+                if (chunk == null) return null;
+                var written = sink.write(transcoder.apply(chunk), 0);
+                if (count == CHUNKS_PER_TASK || written.state() != Future.State.SUCCESS) return written;
+            }
+        };
+        return WriteLoop.run(call, PullSource.STALL_TIMEOUT, step).handle((done, failure) -> {
+            release.run();
+            if (failure != null) throw call.responseError(failure);
+            return done;
+        });
     }
 
     @Override

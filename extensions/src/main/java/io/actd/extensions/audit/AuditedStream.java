@@ -50,11 +50,6 @@ final class AuditedStream implements CallListener.Observer {
     }
 
     @Override
-    public boolean delaysRequests() {
-        return true;
-    }
-
-    @Override
     public void onResponse(ResponseBody body) {
         var response = body.message();
         if (response instanceof WatchResponse watch) {

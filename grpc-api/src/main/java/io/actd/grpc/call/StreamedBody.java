@@ -1,58 +1,107 @@
 package io.actd.grpc.call;
 
+import com.google.common.collect.ImmutableList;
+import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.requests.PushStage;
 import io.actd.requests.ResponseSink;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The body of a response that is produced while it is sent. It can write straight into the buffers of its connection,
+ * The body of a response that is produced while it is sent. It writes straight into the buffers of its connection,
  * which saves a copy of each byte, and tells the connection where its messages end.
  */
 @FunctionalInterface
 public interface StreamedBody {
-    /** The response attribute that actd's transport uses in place of the entity. */
+    /** The response attribute that takes the place of the entity. */
     AttributeKey<StreamedBody> ATTRIBUTE = AttributeKey.create("streamed-body", StreamedBody.class);
 
     /**
-     * Returns the source that produces the body, which must be run once. The body consists of what the source writes to
-     * the sink and of the chunks that it emits, such as the trailers. If the source fails, the response is reset.
+     * Where a body goes.
+     *
+     * @param closed completes when the body has been sent or its client has gone
      */
-    Source<? extends ChunkStreamPart, ?> writeTo(ResponseSink sink);
+    record Target(ResponseSink sink, CompletionStage<?> closed, Materializer materializer) {}
+
+    /**
+     * Starts to write the body. It must be called once, also if the client has gone.
+     *
+     * @return completes with the trailers; if it fails, the response is reset
+     */
+    CompletionStage<List<HttpHeader>> writeTo(Target target);
+
+    /** Returns the body that consists of what a source writes to the sink, and of the chunks that it emits. */
+    static StreamedBody fromSource(Function<ResponseSink, Source<? extends ChunkStreamPart, ?>> chunks) {
+        return target -> {
+            Sink<ChunkStreamPart, CompletionStage<List<HttpHeader>>> connection =
+                    Sink.foldAsync(List.of(), (none, chunk) -> write(chunk, target.sink));
+            var running = chunks.apply(target.sink)
+                    .map(ChunkStreamPart.class::cast)
+                    .viaMat(KillSwitches.single(), Keep.right())
+                    .toMat(connection, Keep.both())
+                    .run(target.materializer);
+            target.closed.thenRun(running.first()::shutdown);
+            return running.second();
+        };
+    }
+
+    /** Writes a chunk, and completes with its trailers. */
+    private static CompletionStage<List<HttpHeader>> write(ChunkStreamPart chunk, ResponseSink sink) {
+        List<HttpHeader> trailers = ImmutableList.copyOf(chunk.getTrailerHeaders());
+        return sink.write(Encoding.of(chunk.data().toArrayUnsafe()), 0).thenApply(written -> trailers);
+    }
 
     /** Returns the body of a response whose entity is not strict. */
     static StreamedBody of(HttpResponse response) {
         return response.getAttribute(ATTRIBUTE)
-                .orElseGet(() -> sink -> response.entity() instanceof HttpEntity.Chunked chunked
+                .orElseGet(() -> fromSource(sink -> response.entity() instanceof HttpEntity.Chunked chunked
                         ? chunked.getChunks()
-                        : response.entity().getDataBytes().map(ChunkStreamPart::create));
+                        : response.entity().getDataBytes().map(ChunkStreamPart::create)));
     }
 
-    /**
-     * Returns the response with this body. It also gets the body as a chunked entity, so that any pekko-http server can
-     * send it.
-     */
+    /** Returns the response with this body. Its entity is only a placeholder until {@link #intoEntity}. */
     static HttpResponse attach(HttpResponse response, ContentType type, StreamedBody body) {
-        Source<HttpEntity.ChunkStreamPart, Object> chunks = Source.fromMaterializer(
-                        (materializer, attributes) -> chunks(body))
-                .map(HttpEntity.ChunkStreamPart.class::cast)
-                .mapMaterializedValue(unused -> unused);
-        var entity = new HttpEntity.Chunked((org.apache.pekko.http.scaladsl.model.ContentType) type, chunks.asScala());
-        return response.withEntity(entity).addAttribute(ATTRIBUTE, body);
+        return response.withEntity(chunked(type, Source.never())).addAttribute(ATTRIBUTE, body);
     }
 
-    private static Source<ChunkStreamPart, ?> chunks(StreamedBody body) {
+    /** Moves an attached body into the entity of its response, so that any pekko-http server can send it. */
+    static HttpResponse intoEntity(HttpResponse response) {
+        var body = response.getAttribute(ATTRIBUTE);
+        if (body.isEmpty()) return response;
+        var chunks = Source.fromMaterializer((materializer, attributes) -> chunks(body.get(), materializer));
+        return response.withEntity(chunked(response.entity().getContentType(), chunks));
+    }
+
+    @SuppressWarnings("unchecked") // each type of the Java API is implemented by the Scala type of the same name
+    private static HttpEntity.Chunked chunked(ContentType type, Source<ChunkStreamPart, ?> chunks) {
+        return new HttpEntity.Chunked(
+                (org.apache.pekko.http.scaladsl.model.ContentType) type,
+                ((Source<HttpEntity.ChunkStreamPart, Object>) (Source<?, ?>) chunks).asScala());
+    }
+
+    private static Source<ChunkStreamPart, ?> chunks(StreamedBody body, Materializer materializer) {
         var written = new PushStage<ChunkStreamPart>();
         ResponseSink sink = (bytes, remainingBytes) -> bytes.length() == 0
                 ? CompletableFuture.completedFuture(null)
                 : written.offer(List.of(ChunkStreamPart.create(ByteString.fromArrayUnsafe(bytes.toByteArray()))));
-        return body.writeTo(sink).map(ChunkStreamPart.class::cast).via(written);
+        var closed = new CompletableFuture<Void>();
+        return Source.completionStage(body.writeTo(new Target(sink, closed, materializer)))
+                .map(trailers -> ChunkStreamPart.createLast("", trailers))
+                .via(written)
+                .watchTermination((none, ended) -> ended.whenComplete((done, failure) -> closed.complete(null)));
     }
 }

@@ -11,11 +11,11 @@ import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -94,7 +94,8 @@ public final class Gateway {
 
     private static HttpResponse encode(ResponseBody body, JsonHeaders headers) {
         if (body instanceof ResponseBody.Streamed stored) {
-            StreamedBody json = sink -> stored.writeTo(sink, JsonLines.INSTANCE).collectType(ChunkStreamPart.class);
+            StreamedBody json =
+                    target -> stored.writeTo(target.sink(), JsonLines.INSTANCE).thenApply(written -> List.of());
             return Exchanges.owning(body, JsonResponses.ok(json));
         }
         var json = JsonWriter.message(body.message());

@@ -2,13 +2,13 @@ package io.actd.grpc.gateway;
 
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.StreamedBody;
+import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
 import io.grpc.Status;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCode;
@@ -33,10 +33,9 @@ final class JsonResponses {
      * @param trailers whether the client asked for trailers; the response is then chunked
      */
     static HttpResponse ok(byte[] json, boolean trailers) {
-        var bytes = ByteString.fromArrayUnsafe(json);
         return trailers
-                ? ok(sink -> Source.single(ChunkStreamPart.create(bytes)))
-                : OK.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, bytes));
+                ? ok(target -> target.sink().write(Encoding.of(json), 0).thenApply(written -> List.of()))
+                : OK.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, ByteString.fromArrayUnsafe(json)));
     }
 
     static HttpResponse ok(StreamedBody json) {
@@ -57,10 +56,8 @@ final class JsonResponses {
         var json = JsonWriter.status(status);
         var response = failed(status);
         if (!trailers) return response.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json));
-        var chunks = List.of(
-                ChunkStreamPart.create(ByteString.fromArrayUnsafe(json)), ChunkStreamPart.createLast("", TRAILERS));
-        return StreamedBody.attach(
-                response.addHeader(TRAILER), ContentTypes.APPLICATION_JSON, sink -> Source.from(chunks));
+        StreamedBody body = target -> target.sink().write(Encoding.of(json), 0).thenApply(written -> TRAILERS);
+        return StreamedBody.attach(response.addHeader(TRAILER), ContentTypes.APPLICATION_JSON, body);
     }
 
     /** Returns the response to a stream that failed before its first message. */

@@ -11,6 +11,7 @@ import io.actd.requests.ResponseSink;
 import io.actd.requests.ResponseWriter;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
@@ -56,8 +57,8 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
         return running.second().handle((started, failure) -> {
             if (failure != null) return JsonResponses.failedStream(failure);
             if (started.first().isEmpty()) return JsonResponses.emptyStream();
-            return JsonResponses.ok(
-                    sink -> write(Source.from(started.first()), sink).concatLazy(write(started.second(), sink)));
+            return JsonResponses.ok(StreamedBody.fromSource(
+                    sink -> write(Source.from(started.first()), sink).concatLazy(write(started.second(), sink))));
         });
     }
 
@@ -72,12 +73,16 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
 
     /** Writes one line for each response. If the stream fails, its error is the last line. */
     private Source<ChunkStreamPart, NotUsed> write(Source<ResponseBody, NotUsed> responses, ResponseSink sink) {
-        return new ResponseWriter(sink, JsonLines.INSTANCE, materializer)
-                .writeAll(responses)
+        var writer = new ResponseWriter(sink, JsonLines.INSTANCE, materializer.executionContext());
+        return responses
+                .mapAsync(1, response -> writer.write(List.of(response)))
                 .collectType(ChunkStreamPart.class)
                 .recover(new PFBuilder<Throwable, ChunkStreamPart>()
-                        .matchAny(failure -> ChunkStreamPart.create(ByteString.fromArrayUnsafe(
-                                JsonWriter.error(RpcException.of(failure).status()))))
+                        .matchAny(failure -> {
+                            writer.close();
+                            var line = JsonWriter.error(RpcException.of(failure).status());
+                            return ChunkStreamPart.create(ByteString.fromArrayUnsafe(line));
+                        })
                         .build());
     }
 
@@ -109,9 +114,11 @@ record JsonStreams(RequestProcessor processor, RequestBodyReader bodies, Materia
      */
     private <Q extends Message> StreamedBody serveWebSocket(
             RpcMethod<Q> method, Source<ByteString, ?> frames, Caller caller) {
-        if (!method.descriptor().isServerStreaming()) return sink -> frames.collectType(ChunkStreamPart.class);
+        if (!method.descriptor().isServerStreaming()) {
+            return StreamedBody.fromSource(sink -> frames.collectType(ChunkStreamPart.class));
+        }
         var messages = bodies.messages(frames, method.parser(), caller);
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
-        return sink -> write(results(method, wanted, caller), sink);
+        return StreamedBody.fromSource(sink -> write(results(method, wanted, caller), sink));
     }
 }

@@ -1,26 +1,19 @@
 package io.actd.grpc.http;
 
-import static io.actd.grpc.http.HttpResponses.onlyGet;
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
-import static org.apache.pekko.http.javadsl.server.Directives.concat;
-import static org.apache.pekko.http.javadsl.server.Directives.parameterList;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.Directives.pathEnd;
-import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
-import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import com.google.common.collect.ImmutableListMultimap;
-import com.google.common.collect.ListMultimap;
-import com.google.protobuf.Message;
 import io.actd.actors.api.Problem;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmType;
+import io.actd.requests.Caller;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcException;
 import io.actd.requests.maintenance.HealthRead;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +23,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,37 +53,37 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
     private static final String MEMBERSHIP = "membership";
 
     /** Completes with the text of an error, or with "" if it passes. */
-    private interface Check extends Supplier<CompletableFuture<String>> {}
+    private interface Check extends Function<Caller.Origin, CompletableFuture<String>> {}
 
-    Route route() {
+    /** Returns the endpoints by their paths. */
+    Map<String, Endpoint> byPath() {
         var ready = new LinkedHashMap<String, Check>();
-        ready.put("data_corruption", () -> completedFuture(corruption()));
-        ready.put("serializable_read", () -> read(true));
-        ready.put("linearizable_read", () -> read(false));
+        ready.put("data_corruption", origin -> completedFuture(corruption()));
+        ready.put("serializable_read", origin -> read(true, origin));
+        ready.put("linearizable_read", origin -> read(false, origin));
         ready.put(
                 "non_learner",
-                () -> completedFuture(processor.info().isManualLearner() ? "not supported for learner" : ""));
-        ready.put(MEMBERSHIP, () -> completedFuture(processor.info().service().notReadyReason()));
-        return concat(
-                path("health", () -> serve(this::health)),
-                probe("livez", Map.of("serializable_read", () -> read(true))),
-                probe("readyz", ready));
+                origin -> completedFuture(processor.info().isManualLearner() ? "not supported for learner" : ""));
+        ready.put(
+                MEMBERSHIP, origin -> completedFuture(processor.info().service().notReadyReason()));
+        var endpoints = new HashMap<String, Endpoint>();
+        endpoints.put("/health", Endpoint.onlyGet(this::health));
+        addProbe(endpoints, "livez", Map.of("serializable_read", origin -> read(true, origin)));
+        addProbe(endpoints, "readyz", ready);
+        return endpoints;
     }
 
-    private static Route serve(Function<ListMultimap<String, String>, CompletionStage<HttpResponse>> endpoint) {
-        return onlyGet(
-                () -> parameterList(query -> completeWithFuture(endpoint.apply(ImmutableListMultimap.copyOf(query)))));
+    private CompletionStage<HttpResponse> health(HttpRequest request) {
+        var query = request.getUri().query();
+        boolean serializable = query.getOrElse("serializable", "").equals("true");
+        return firstFailure(query.getAll("exclude"), serializable, Exchanges.origin(request))
+                .thenApply(reason -> {
+                    metrics.recordHealthCheck(reason.isEmpty());
+                    return body(reason);
+                });
     }
 
-    private CompletionStage<HttpResponse> health(ListMultimap<String, String> query) {
-        boolean serializable = query.get("serializable").indexOf("true") == 0;
-        return firstFailure(query.get("exclude"), serializable).thenApply(reason -> {
-            metrics.recordHealthCheck(reason.isEmpty());
-            return body(reason);
-        });
-    }
-
-    private CompletionStage<String> firstFailure(List<String> excluded, boolean serializable) {
+    private CompletionStage<String> firstFailure(List<String> excluded, boolean serializable, Caller.Origin origin) {
         var info = processor.info();
         if (info.service().storeFault() == Problem.CORRUPT) return completedFuture("ALARM " + AlarmType.CORRUPT);
         for (var active : info.alarms()) {
@@ -101,7 +93,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         }
         if (!serializable && !info.hasLeader()) return completedFuture("RAFT NO LEADER");
 
-        return read(serializable).thenApply(error -> {
+        return read(serializable, origin).thenApply(error -> {
             if (!error.isEmpty()) return "RANGE ERROR:" + error;
             return serializable || serving.getAsBoolean() ? "" : NOT_SERVING;
         });
@@ -118,27 +110,29 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         return HttpResponses.plainText(503, body + "\n");
     }
 
-    /** Returns the route of a probe, in which {@code /TYPE} runs all checks and {@code /TYPE/NAME} one. */
-    private Route probe(String type, Map<String, Check> checks) {
-        var all = pathEnd(() -> serve(query -> run(type, "/" + type, checks, query)));
-        var one = path(name -> checks.containsKey(name)
-                ? serve(query -> run(type, "/" + type + "/" + name, Map.of(name, checks.get(name)), query))
-                : reject());
-        return pathPrefix(type, () -> concat(all, one));
+    /** Adds the paths of a probe: {@code /TYPE} runs all checks, and {@code /TYPE/NAME} one. */
+    private void addProbe(Map<String, Endpoint> endpoints, String type, Map<String, Check> checks) {
+        endpoints.put("/" + type, Endpoint.onlyGet(request -> run(type, "/" + type, checks, request)));
+        checks.forEach((name, check) -> {
+            var path = "/" + type + "/" + name;
+            endpoints.put(path, Endpoint.onlyGet(request -> run(type, path, Map.of(name, check), request)));
+        });
     }
 
     private CompletionStage<HttpResponse> run(
-            String type, String path, Map<String, Check> checks, ListMultimap<String, String> query) {
-        var excluded = Set.copyOf(query.get("exclude"));
+            String type, String path, Map<String, Check> checks, HttpRequest request) {
+        var query = request.getUri().query();
+        var excluded = Set.copyOf(query.getAll("exclude"));
         for (var name : excluded) {
             if (!checks.containsKey(name)) log.warn("{} has no check {} to exclude", path, name);
         }
         var errors = new LinkedHashMap<String, CompletableFuture<String>>();
         checks.forEach((name, check) -> {
-            if (!excluded.contains(name)) errors.put(name, check.get());
+            if (!excluded.contains(name)) errors.put(name, check.apply(Exchanges.origin(request)));
         });
         return CompletableFuture.allOf(errors.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> respond(type, path, errors, query.containsKey("verbose")));
+                .thenApply(
+                        done -> respond(type, path, errors, query.get("verbose").isPresent()));
     }
 
     private HttpResponse respond(
@@ -177,7 +171,7 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
      * Checks that the member can read, and completes with the error's text, or with "" if it passes. A member that
      * awaits a store is alive, but not ready.
      */
-    private CompletableFuture<String> read(boolean serializable) {
+    private CompletableFuture<String> read(boolean serializable, Caller.Origin origin) {
         var service = processor.info().service();
         var fault = service.error();
         if (!serializable && fault == null && service.fitness().has(Problem.CUT_OFF)) fault = EtcdError.MEMBER_CUT_OFF;
@@ -186,10 +180,10 @@ record HealthEndpoints(RequestProcessor processor, ApiMetrics metrics, BooleanSu
         // A restart would only put a member that is merely slow further behind, so such a member is alive.
         if (serializable && (fault != null || service.fitness().whyNotReady() != null)) return completedFuture("");
         var error = processor
-                .call(new HealthRead(serializable), 0, Message.class)
+                .callOn(origin.eventLoop(), new HealthRead(serializable))
                 .handle((response, failure) ->
                         failure == null ? "" : RpcException.of(failure).status().message());
-        return serializable
+        return serializable && !error.isDone()
                 ? error.completeOnTimeout(EtcdError.TIMEOUT.text(), LOCAL_READ_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 : error;
     }

@@ -1,39 +1,33 @@
 package io.actd.grpc.http;
 
-import static io.actd.grpc.http.HttpResponses.onlyGet;
-import static org.apache.pekko.http.javadsl.server.Directives.complete;
-import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
-import static org.apache.pekko.http.javadsl.server.Directives.concat;
-import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.Directives.reject;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
-
+import com.google.common.base.Suppliers;
 import io.actd.grpc.auth.CommonName;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.requests.RequestProcessor;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
-import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Everything on the client port that is not gRPC (spec operations.md §7.2).
  *
- * <p>The JSON gateway and the handlers of extensions are selected ahead of the {@link Route}, by the path as the client
- * wrote it. Directives match a normalized path, which may name another key.
+ * <p>The JSON gateway and the handlers of extensions are selected by the path as the client wrote it, because the
+ * normalized path may name another key.
  */
 public final class HttpEndpoints {
     private static final String COMMON_NAME_IGNORED =
@@ -44,7 +38,7 @@ public final class HttpEndpoints {
     private final PageGuard pages;
     private final @Nullable Gateway gateway;
     private final List<HttpHandler> handlers;
-    private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
+    private final Map<String, Endpoint> endpoints = new HashMap<>();
 
     /**
      * Builds the routes, without opening a port.
@@ -67,23 +61,15 @@ public final class HttpEndpoints {
         this.access = new AccessRules(
                 config.httpAccess().corsOrigins(), config.httpAccess().hostWhitelist());
         this.pages = new PageGuard(config.httpAccess().originPolicy());
-        this.routes = route(metrics, serving).handler(processor.system());
-    }
-
-    private Route route(ApiMetrics metrics, BooleanSupplier serving) {
-        var exposition = new MetricsEndpoint(metrics, processor);
-        return concat(
-                new HealthEndpoints(processor, metrics, serving).route(),
-                path("metrics", () -> extractRequest(request -> completeWithFuture(exposition.get(request)))),
-                path("version", () -> onlyGet(() -> complete(version()))),
-                path(segment("debug").slash("vars"), () -> onlyGet(() -> complete(MetricsEndpoint.debugVars()))),
-                gateway == null ? reject() : gatewayPages(gateway),
-                complete(HttpResponses.notFound()));
-    }
-
-    private Route gatewayPages(Gateway described) {
-        var openApi = HttpResponses.json(described.openApi(processor.settings().serverVersion()));
-        return path("openapi.json", () -> onlyGet(() -> complete(openApi)));
+        endpoints.putAll(new HealthEndpoints(processor, metrics, serving).byPath());
+        endpoints.put("/metrics", new MetricsEndpoint(metrics, processor)::get);
+        endpoints.put("/version", Endpoint.page(this::version));
+        endpoints.put("/debug/vars", Endpoint.page(MetricsEndpoint::debugVars));
+        if (gateway != null) {
+            Supplier<HttpResponse> openApi = Suppliers.memoize(() ->
+                    HttpResponses.json(gateway.openApi(processor.settings().serverVersion())));
+            endpoints.put("/openapi.json", Endpoint.page(openApi));
+        }
     }
 
     /** Returns the response of {@code /health} and the probes while the member is starting. */
@@ -151,11 +137,13 @@ public final class HttpEndpoints {
             return completed(request, HttpResponses.redirect(redirectLocation, withLink));
         }
         if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
+        var endpoint = endpoints.get(target.path());
+        if (endpoint == null) return completed(request, HttpResponses.notFound());
         request.discardEntityBytes(processor.system());
         try {
-            return routes.apply(request.withEntity(HttpEntities.EMPTY));
-        } catch (Exception e) {
-            return CompletableFuture.failedFuture(e);
+            return endpoint.serve(request.withEntity(HttpEntities.EMPTY));
+        } catch (IllegalUriException e) {
+            return CompletableFuture.completedFuture(HttpResponses.plainText(400, "actd: malformed query\n"));
         }
     }
 

@@ -1,21 +1,15 @@
 package io.actd.grpc.http;
 
-import static org.apache.pekko.http.javadsl.server.Directives.complete;
-import static org.apache.pekko.http.javadsl.server.Directives.concat;
-import static org.apache.pekko.http.javadsl.server.Directives.get;
-
 import com.google.common.base.Splitter;
 import com.google.common.html.HtmlEscapers;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.javadsl.server.Route;
 
 /** Builds the responses that the HTTP endpoints have in common. */
 public final class HttpResponses {
@@ -58,11 +52,6 @@ public final class HttpResponses {
     /** Returns the response to a path that nothing serves. */
     public static HttpResponse notFound() {
         return plainText(404, "404 page not found\n");
-    }
-
-    /** Serves GET with the inner route, and any other method as etcd does. */
-    static Route onlyGet(Supplier<Route> inner) {
-        return concat(get(inner), complete(methodNotAllowed()));
     }
 
     /** Returns the 405 response of an endpoint that serves only GET (spec OP-70). */

@@ -25,7 +25,8 @@ public record RequestTarget(String path, String query) {
 
     /** Returns the path and the query, neither decoded nor normalized. */
     public static String raw(HttpRequest request) {
-        var raw = ORIGIN.matcher(header(request, "raw-request-uri")).replaceFirst("");
+        var target = header(request, "raw-request-uri");
+        var raw = target.startsWith("/") ? target : ORIGIN.matcher(target).replaceFirst("");
         return raw.startsWith("/") ? raw : request.getUri().getPathString() + query(request);
     }
 

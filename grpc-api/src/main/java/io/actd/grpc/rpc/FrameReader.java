@@ -1,166 +1,252 @@
 package io.actd.grpc.rpc;
 
+import com.google.common.util.concurrent.MoreExecutors;
+import io.actd.grpc.call.ChunkReader;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.limit.RequestBuffer;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
-import io.actd.requests.FlowStage;
+import io.actd.requests.GrpcStatus;
+import io.actd.requests.Limit;
+import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcException;
+import io.actd.requests.Stages;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.stage.GraphStageLogic;
-import org.apache.pekko.stream.stage.InHandler;
-import org.apache.pekko.stream.stage.OutHandler;
-import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import java.util.function.Function;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a request body into messages and emits only valid ones, each as one uncompressed frame.
+ * Splits a request body into messages, and decodes the valid ones. Thread-safe.
  *
- * <p>pekko-grpc's decoder trusts any declared length and decompresses without limit; this stage protects it from both.
- * An invalid frame fails the outlet with {@link RpcException}. After that, and after downstream has cancelled, the body
- * is still read and discarded up to a limit, because some clients read no response until they have sent their request.
+ * <p>pekko-grpc's decoder trusts any declared length and decompresses without limit; this class protects it from both.
+ * After an invalid frame, and after {@link #close}, the body is still read and discarded up to a limit, because some
+ * clients read no response until they have sent their request.
  */
-public final class FrameSplitter extends FlowStage<ByteString, ByteString> {
-    /** How much of a rejected body is discarded before the stream is reset. */
-    private static final long MAX_DISCARDED_BYTES = 16L << 20;
-
-    private final String encoding;
-    private final int maxBytes;
-    private final long maxMessages;
-    private final MemoryBudgets.Share requestMemory;
-    private final Duration timeout;
+final class FrameReader<T> {
+    /**
+     * What the readers of a member share.
+     *
+     * @param decoder runs what would take too long on an event loop
+     * @param timeout for the rest of a message, or of a unary request
+     */
+    record Context(RequestProcessor processor, Materializer materializer, Executor decoder, Duration timeout) {}
 
     /**
-     * Creates the stage for the body of one call.
+     * What a body may contain.
      *
      * @param encoding {@code identity} or {@code gzip}
      * @param maxBytes the largest message, both compressed and uncompressed
-     * @param maxMessages 1 for a unary call
-     * @param requestMemory the memory budget for incomplete requests
-     * @param timeout for the rest of a message, or of a unary request; after it the outlet fails with a
-     *     {@link TimeoutException}
+     * @param unary whether there may be only one message
      */
-    public FrameSplitter(
-            String encoding, int maxBytes, long maxMessages, MemoryBudgets.Share requestMemory, Duration timeout) {
-        this.timeout = timeout;
-        this.requestMemory = requestMemory;
-        this.encoding = encoding;
-        this.maxBytes = maxBytes;
-        this.maxMessages = maxMessages;
+    record Format(String encoding, int maxBytes, boolean unary) {}
+
+    /** How much of a rejected body is discarded before the stream is reset. */
+    private static final long MAX_DISCARDED_BYTES = 16L << 20;
+
+    /** A larger frame is decoded on the pool, and is charged while it waits there. */
+    private static final int SMALL_FRAME_BYTES = 16 << 10;
+
+    private final Context context;
+    private final Format format;
+    private final Function<ByteString, T> decode;
+    private final ChunkReader chunks;
+    private final Object client;
+
+    /** Runs everything that uses the fields below, one task at a time. */
+    private final Executor steps = MoreExecutors.newSequentialExecutor(MoreExecutors.directExecutor());
+
+    private final RequestBuffer pending;
+    private @Nullable CompletableFuture<Optional<T>> demand;
+    private @Nullable Cancellable timer;
+    private boolean hasMessage;
+    private boolean reading;
+    private boolean decoding;
+    private boolean ended;
+    private @Nullable RpcException failure;
+    private long discardedBytes;
+
+    /** The frame that has left {@link #pending}, but is being decoded or waits for the half-close of a unary call. */
+    private long heldBytes;
+
+    /**
+     * Creates the reader for the body of one call.
+     *
+     * @param decode gets one uncompressed frame, and may throw {@link RpcException}
+     */
+    FrameReader(Context context, HttpRequest request, Format format, Function<ByteString, T> decode) {
+        this.context = context;
+        this.format = format;
+        this.decode = decode;
+        this.chunks = ChunkReader.of(request, context.materializer);
+        var origin = Exchanges.origin(request);
+        this.client = Objects.requireNonNullElse(origin.address(), "");
+        var memory = Objects.requireNonNullElse(origin.memory(), context.processor.memory());
+        var budget = MemoryBudgets.Budget.REQUESTS;
+        this.pending = new RequestBuffer(format.unary ? memory.of(budget) : memory.forStream(budget));
     }
 
-    @Override
-    public GraphStageLogic createLogic(Attributes attributes) {
-        return new Logic();
+    /**
+     * Reads the next message. Only one read may be pending.
+     *
+     * @return completes empty at the end of the body, or fails with {@link RpcException}
+     */
+    CompletableFuture<Optional<T>> read() {
+        var next = new CompletableFuture<Optional<T>>();
+        step(() -> {
+            demand = next;
+            advance();
+        });
+        return next;
     }
 
-    private final class Logic extends TimerGraphStageLogic implements InHandler, OutHandler {
-        private static final int UNKNOWN = -1;
-        private static final String TIMER = "timeout";
+    /** Frees the memory, and discards the rest of the body. A pending read never completes. May be repeated. */
+    void close() {
+        step(() -> {
+            demand = null;
+            reject(new RpcException(GrpcStatus.CONTEXT_CANCELED));
+        });
+    }
 
-        private final RequestBuffer pending = new RequestBuffer(requestMemory);
-        private int length = UNKNOWN; // of the frame at the head of pending, once its prefix is here
-        private long messages;
-        private boolean rejected;
-        private long discarded;
-
-        /** A unary request stays in memory until the client half-closes. */
-        private long deliveredBytes;
-
-        Logic() {
-            super(shape);
-            setHandlers(in, out, this);
-        }
-
-        @Override
-        public void onPush() {
-            var bytes = grab(in);
-            if (rejected) {
-                discarded += bytes.length();
-                if (discarded > MAX_DISCARDED_BYTES) completeStage();
-                else pull(in);
-                return;
-            }
-            pending.add(bytes);
-            advance();
-        }
-
-        @Override
-        public void onPull() {
-            advance();
-        }
-
-        @Override
-        public void onUpstreamFinish() {
-            if (rejected) completeStage();
-            else if (isAvailable(out)) advance();
-        }
-
-        @Override
-        public void onDownstreamFinish(Throwable cause) {
-            discardRest();
-        }
-
-        private void advance() {
+    private void step(Runnable step) {
+        steps.execute(() -> {
             try {
-                var frame = nextFrame();
-                // A message that arrives in one piece needs no memory here, so other clients cannot make it fail.
-                if (!pending.tryReserve(maxMessages == 1 ? deliveredBytes : 0)) {
-                    throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
-                }
-                if (frame != null) push(out, frame);
-                else if (!isClosed(in)) awaitMore();
-                else if (pending.bytes().isEmpty()) completeStage();
-                else throw FrameValidator.truncated();
-            } catch (RpcException failure) {
-                reject(failure);
+                step.run();
+            } catch (RuntimeException | StackOverflowError e) {
+                reject(RpcException.of(e));
             }
-        }
+        });
+    }
 
-        private void awaitMore() {
-            if ((maxMessages == 1 || !pending.bytes().isEmpty()) && !isTimerActive(TIMER)) scheduleOnce(TIMER, timeout);
-            pull(in);
+    private void advance() {
+        if (failure != null) {
+            reject(failure);
+            return;
         }
-
-        @Override
-        public void onTimer(Object key) {
-            if (!rejected) reject(new TimeoutException());
-        }
-
-        private @Nullable ByteString nextFrame() {
-            if (messages == maxMessages && !pending.bytes().isEmpty()) throw FrameValidator.tooManyMessages();
-            if (length == UNKNOWN) {
-                if (pending.bytes().length() < FrameValidator.PREFIX_BYTES) return null;
-                length = (int) FrameValidator.checkedLength(pending.bytes(), maxBytes);
-            }
-            int frameBytes = FrameValidator.PREFIX_BYTES + length;
-            if (pending.bytes().length() < frameBytes) return null;
-            var bytes = pending.take(frameBytes);
-            length = UNKNOWN;
-            messages++;
-            if (maxMessages > 1) cancelTimer(TIMER);
-            var frame = FrameValidator.uncompressed(bytes, encoding, maxBytes);
-            deliveredBytes = frame.length();
-            return frame;
-        }
-
-        @Override
-        public void postStop() {
+        var frame = takeFrame();
+        if (frame != null) {
+            decode(frame);
+        } else if (!ended) {
+            reserve();
+            if (timer == null && (format.unary || !pending.bytes().isEmpty())) startTimer();
+            readChunk();
+        } else if (pending.bytes().isEmpty()) {
+            stopTimer();
             pending.clear();
+            deliver(Optional.empty());
+        } else {
+            throw FrameValidator.truncated();
         }
+    }
 
-        private void reject(Exception failure) {
-            fail(out, failure);
-            discardRest();
-        }
+    private @Nullable ByteString takeFrame() {
+        var bytes = pending.bytes();
+        if (format.unary && hasMessage && !bytes.isEmpty()) throw FrameValidator.tooManyMessages();
+        if (bytes.length() < FrameValidator.PREFIX_BYTES) return null;
+        long frameBytes = FrameValidator.PREFIX_BYTES + FrameValidator.checkedLength(bytes, format.maxBytes);
+        return bytes.length() < frameBytes ? null : pending.take((int) frameBytes);
+    }
 
-        private void discardRest() {
-            rejected = true;
-            pending.clear();
-            if (isClosed(in)) completeStage();
-            else if (!hasBeenPulled(in)) pull(in);
+    private void decode(ByteString frame) {
+        hasMessage = true;
+        if (!format.unary) stopTimer();
+        boolean small = frame.length() <= SMALL_FRAME_BYTES;
+        if (small && frame.apply(0) == 0) {
+            onDecoded(decode.apply(frame), frame.length());
+            return;
         }
+        heldBytes = small ? 0 : frame.length();
+        reserve();
+        // A few bytes can take milliseconds to decompress.
+        CompletableFuture.supplyAsync(
+                        () -> {
+                            var plain = FrameValidator.uncompressed(frame, format.encoding, format.maxBytes);
+                            T message = decode.apply(plain);
+                            return (Runnable) () -> onDecoded(message, plain.length());
+                        },
+                        context.decoder)
+                .whenComplete((onSuccess, invalid) -> step(() -> {
+                    decoding = false;
+                    if (failure == null && invalid == null) onSuccess.run();
+                    else reject(failure != null ? failure : RpcException.of(invalid));
+                }));
+        decoding = true;
+    }
+
+    private void onDecoded(T message, int frameBytes) {
+        heldBytes = format.unary ? frameBytes : 0;
+        reserve();
+        deliver(Optional.of(message));
+    }
+
+    /** A message of a stream that arrives in one piece needs no memory here, so other clients cannot make it fail. */
+    private void reserve() {
+        if (!pending.tryReserve(heldBytes)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+    }
+
+    private void deliver(Optional<T> message) {
+        var waiting = Objects.requireNonNull(demand);
+        demand = null;
+        waiting.complete(message);
+    }
+
+    private void readChunk() {
+        if (reading) return;
+        reading = true;
+        Stages.onOutcome(
+                chunks.read(),
+                (chunk, broken) -> step(() -> {
+                    reading = false;
+                    ended = broken != null || chunk.isEmpty();
+                    if (broken instanceof TimeoutException) onTimeout();
+                    else if (broken instanceof RpcException known) reject(known);
+                    else if (broken != null) reject(new RpcException(GrpcStatus.CONTEXT_CANCELED));
+                    else onChunk(chunk.orElse(ByteString.emptyByteString()));
+                }));
+    }
+
+    private void onChunk(ByteString chunk) {
+        if (failure != null) discardedBytes += chunk.length();
+        else if (!chunk.isEmpty()) pending.add(chunk);
+        advance();
+    }
+
+    private void onTimeout() {
+        if (failure != null) return;
+        context.processor.limits().onExceeded(Limit.BODY, client);
+        reject(new RpcException(EtcdError.DEADLINE_EXCEEDED));
+    }
+
+    private void startTimer() {
+        var system = context.processor.system();
+        Runnable expire = () -> step(() -> {
+            if (timer != null) onTimeout();
+        });
+        timer = system.scheduler().scheduleOnce(context.timeout, expire, system.executionContext());
+    }
+
+    private void stopTimer() {
+        if (timer != null) timer.cancel();
+        timer = null;
+    }
+
+    /** Fails this read and all later ones, and goes on discarding the body. */
+    private void reject(RpcException cause) {
+        if (failure == null) failure = cause;
+        stopTimer();
+        if (!decoding) pending.clear();
+        var waiting = demand;
+        demand = null;
+        if (waiting != null) waiting.completeExceptionally(failure);
+        if (discardedBytes > MAX_DISCARDED_BYTES) chunks.cancel();
+        else if (!ended) readChunk();
     }
 }

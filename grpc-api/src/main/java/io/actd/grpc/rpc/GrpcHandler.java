@@ -3,6 +3,7 @@ package io.actd.grpc.rpc;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.Message;
+import io.actd.grpc.call.ChunkReader;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.limit.BodyReader;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -19,23 +20,19 @@ import io.actd.protocol.health.Health;
 import io.actd.protocol.health.HealthHandlerFactory;
 import io.actd.protocol.lock.Lock;
 import io.actd.requests.GrpcStatus;
-import io.actd.requests.Limit;
+import io.actd.requests.PullSource;
 import io.actd.requests.RequestProcessor;
-import io.actd.requests.ResponseWriter;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.service.RpcMethods;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.grpc.ServiceDescription;
 import org.apache.pekko.grpc.javadsl.ServerReflection;
@@ -47,13 +44,13 @@ import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SharedKillSwitch;
-import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the method of a gRPC request, enforces the limits on its messages, and passes them to the
  * {@link io.actd.requests.RequestProcessor}. A single request message is collected first; it nearly always arrives
- * complete, and then needs no stream.
+ * complete, and is then served at once.
  */
 public final class GrpcHandler {
     private static final String REFLECTION = "grpc.reflection.v1alpha.ServerReflection";
@@ -84,7 +81,7 @@ public final class GrpcHandler {
     private final Materializer materializer;
     private final Executor inflater;
 
-    private final Duration requestTimeout;
+    private final FrameReader.Context readers;
     private final Marshalling marshalling;
 
     /** Created on first use, because it loads many classes. */
@@ -98,7 +95,7 @@ public final class GrpcHandler {
      */
     public GrpcHandler(
             RequestProcessor processor, RpcMethods methods, Materializer materializer, BooleanSupplier serving) {
-        this.requestTimeout = BodyReader.timeout(processor);
+
         this.serving = serving;
         this.processor = processor;
         this.methods = methods;
@@ -106,6 +103,7 @@ public final class GrpcHandler {
         this.materializer = materializer;
         this.inflater = materializer.system().dispatchers().lookup("actd.lists-dispatcher");
 
+        this.readers = new FrameReader.Context(processor, materializer, inflater, BodyReader.timeout(processor));
         this.marshalling = new Marshalling(materializer);
         this.reflection = Suppliers.memoize(() -> ServerReflection.create(SERVICES, materializer.system()));
         for (var service : SERVICES) {
@@ -154,9 +152,9 @@ public final class GrpcHandler {
         if (method.descriptor().isServerStreaming()) {
             return CompletableFuture.completedFuture(stream(method, request, headers));
         }
-        var response = request.entity() instanceof HttpEntity.Strict strict
-                        && headers.encoding().equals(GrpcHeaders.IDENTITY)
-                ? unary(method, FrameValidator.single(strict.data(), GrpcHeaders.IDENTITY, maxBytes), headers)
+        var body = completeBody(request);
+        var response = body != null && headers.encoding().equals(GrpcHeaders.IDENTITY)
+                ? unary(method, FrameValidator.single(body, GrpcHeaders.IDENTITY, maxBytes), headers)
                 : collect(request, headers.encoding()).thenCompose(frame -> unary(method, frame, headers));
         return response.exceptionally(GrpcResponses::failed);
     }
@@ -168,15 +166,17 @@ public final class GrpcHandler {
     }
 
     private <Q extends Message> HttpResponse stream(RpcMethod<Q> method, HttpRequest request, GrpcHeaders headers) {
-        var requests = frames(request, headers.encoding(), maxBytes, Long.MAX_VALUE)
-                .map(frame -> marshalling.unmarshal(frame, method.parser()));
+        var call = processor.open(method, headers.caller());
+        var format = new FrameReader.Format(headers.encoding(), maxBytes, false);
+        var requests =
+                new FrameReader<>(readers, request, format, frame -> marshalling.unmarshal(frame, method.parser()));
         // Watch events and the pages of a range are encoded already. pekko-grpc marshals all other messages.
-        if (!method.equals(RpcMethods.WATCH) && !method.equals(RpcMethods.RANGE_STREAM)) {
-            return marshalling.marshalStream(processor.serve(method, requests, headers.caller()));
-        }
-        var responses = processor.serveToWriter(method, requests, headers.caller());
-        return GrpcResponses.streamed(
-                sink -> responses.apply(new ResponseWriter(sink, GrpcFrames.INSTANCE, materializer)));
+        boolean encoded = method.equals(RpcMethods.WATCH) || method.equals(RpcMethods.RANGE_STREAM);
+        return GrpcResponses.streamed(target -> {
+            var stream = new GrpcStream<>(requests, encoded ? same -> same : marshalling::marshalStreamed, target);
+            call.accept(stream);
+            return stream.result;
+        });
     }
 
     /** Tells the clients that watch the health service that this member is about to stop. */
@@ -188,7 +188,7 @@ public final class GrpcHandler {
         var service = new GrpcHealthService(processor, GrpcHeaders.of(request).caller(), serving, shutdown);
         return generated(
                 request,
-                1,
+                true,
                 () -> HealthHandlerFactory.partial(
                         service, Health.name, materializer, Marshalling.ERRORS, materializer.system()));
     }
@@ -199,7 +199,7 @@ public final class GrpcHandler {
             if (!held.tryResize(REFLECTION_STREAM_BYTES)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
             Exchanges.onClose(request, held::close);
         }
-        return generated(request, Long.MAX_VALUE, reflection);
+        return generated(request, false, reflection);
     }
 
     /**
@@ -208,10 +208,13 @@ public final class GrpcHandler {
      */
     private CompletionStage<HttpResponse> generated(
             HttpRequest request,
-            long maxMessages,
+            boolean unary,
             Supplier<Function<org.apache.pekko.http.javadsl.model.HttpRequest, CompletionStage<HttpResponse>>>
                     handler) {
-        var frames = frames(request, GrpcHeaders.of(request).encoding(), MAX_GENERATED_REQUEST_BYTES, maxMessages)
+        var format = new FrameReader.Format(GrpcHeaders.of(request).encoding(), MAX_GENERATED_REQUEST_BYTES, unary);
+        var reader = CompletableFuture.completedFuture(new FrameReader<>(readers, request, format, frame -> frame));
+        var frames = PullSource.<FrameReader<ByteString>, ByteString>of(
+                        () -> reader, FrameReader::read, FrameReader::close)
                 .mapError(RpcException.class, e -> new GrpcServiceException(Marshalling.status(e)));
         var checked = org.apache.pekko.http.javadsl.model.HttpRequest.POST(
                         request.getUri().path())
@@ -229,41 +232,24 @@ public final class GrpcHandler {
 
     /** Returns the uncompressed frame of a unary request that is compressed or incomplete. */
     private CompletionStage<ByteString> collect(HttpRequest request, String encoding) {
-        if (request.entity() instanceof HttpEntity.Strict strict) {
-            // A few bytes can take milliseconds to decompress, which must not block the event loop.
-            return CompletableFuture.supplyAsync(
-                    () -> FrameValidator.single(strict.data(), encoding, maxBytes), inflater);
+        var body = completeBody(request);
+        // A few bytes can take milliseconds to decompress, which must not block the event loop.
+        if (body != null) {
+            return CompletableFuture.supplyAsync(() -> FrameValidator.single(body, encoding, maxBytes), inflater);
         }
-        return frames(request, encoding, maxBytes, 1)
-                .runFold(ByteString.emptyByteString(), ByteString::concat, materializer)
-                .thenApply(frame -> FrameValidator.single(frame, GrpcHeaders.IDENTITY, maxBytes));
+        var frames =
+                new FrameReader<>(readers, request, new FrameReader.Format(encoding, maxBytes, true), same -> same);
+        return frames.read()
+                .thenCompose(first -> frames.read().thenApply(none -> first.orElse(ByteString.emptyByteString())))
+                .thenApplyAsync(frame -> FrameValidator.single(frame, GrpcHeaders.IDENTITY, maxBytes), inflater);
     }
 
-    /** Returns the messages of a body as uncompressed frames. */
-    private Source<ByteString, NotUsed> frames(HttpRequest request, String encoding, int maxBytes, long maxMessages) {
-        var budget = MemoryBudgets.Budget.REQUESTS;
-        return request.entity()
-                .getDataBytes()
-                .mapMaterializedValue(ignored -> NotUsed.getInstance())
-                .mapError(
-                        Throwable.class,
-                        e -> e instanceof RpcException || e instanceof TimeoutException
-                                ? e
-                                : new RpcException(GrpcStatus.CONTEXT_CANCELED))
-                .via(new FrameSplitter(
-                        encoding,
-                        maxBytes,
-                        maxMessages,
-                        maxMessages == 1
-                                ? memory(request).of(budget)
-                                : memory(request).forStream(budget),
-                        requestTimeout))
-                .mapError(TimeoutException.class, e -> {
-                    Object client =
-                            Objects.requireNonNullElse(Exchanges.origin(request).address(), "");
-                    processor.limits().onExceeded(Limit.BODY, client);
-                    return new RpcException(EtcdError.DEADLINE_EXCEEDED);
-                });
+    /** Returns the body if all of it has arrived, and otherwise null. */
+    private static @Nullable ByteString completeBody(HttpRequest request) {
+        return request.entity() instanceof HttpEntity.Strict strict
+                        && request.getAttribute(ChunkReader.ATTRIBUTE).isEmpty()
+                ? strict.data()
+                : null;
     }
 
     private static RpcException unknown(String text) {

@@ -5,21 +5,17 @@ import com.google.common.escape.Escaper;
 import com.google.common.net.PercentEscaper;
 import io.actd.grpc.call.StreamedBody;
 import io.actd.requests.GrpcStatus;
-import io.actd.requests.ResponseSink;
 import io.actd.requests.RpcException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart;
-import org.apache.pekko.japi.pf.PFBuilder;
-import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -32,7 +28,7 @@ public final class GrpcResponses {
             MediaTypes.applicationBinary("grpc", true).toContentType();
 
     private static final Escaper PERCENT_ENCODER = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
-    private static final ChunkStreamPart OK_TRAILERS = end(GrpcStatus.OK);
+    private static final List<HttpHeader> OK_TRAILERS = headers(GrpcStatus.OK);
 
     private GrpcResponses() {}
 
@@ -42,19 +38,12 @@ public final class GrpcResponses {
         return type == GRPC || type.mediaType().subType().equals("grpc+proto");
     }
 
-    /** Returns a response whose frames a source writes. The end or the failure of that source becomes the trailers. */
-    static HttpResponse streamed(Function<ResponseSink, Source<Void, NotUsed>> frames) {
-        return StreamedBody.attach(HttpResponse.create(), GRPC, sink -> frames.apply(sink)
-                .collectType(ChunkStreamPart.class)
-                .concatLazy(Source.single(OK_TRAILERS))
-                .recover(new PFBuilder<Throwable, ChunkStreamPart>()
-                        .matchAny(failure -> end(RpcException.of(failure).status()))
-                        .build()));
-    }
-
-    private static ChunkStreamPart end(GrpcStatus status) {
-        return (ChunkStreamPart)
-                org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart.createLast("", headers(status));
+    /** Returns a response whose frames a function writes. The outcome of its future becomes the trailers. */
+    static HttpResponse streamed(Function<StreamedBody.Target, CompletableFuture<Void>> frames) {
+        return StreamedBody.attach(HttpResponse.create(), GRPC, target -> frames.apply(target)
+                .handle((done, failure) -> failure == null
+                        ? OK_TRAILERS
+                        : headers(RpcException.of(failure).status())));
     }
 
     /** Returns a trailers-only response with the status that {@link RpcException#of} gives this failure. */

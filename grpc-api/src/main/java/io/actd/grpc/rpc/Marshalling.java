@@ -7,16 +7,18 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.NestedMessageCounter;
+import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.RequestParser;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
+import io.actd.requests.ResponseFormat;
 import io.actd.requests.RpcException;
 import io.grpc.Status;
 import java.io.IOException;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolReader;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolWriter;
@@ -33,7 +35,6 @@ import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.japi.Function;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -115,13 +116,30 @@ final class Marshalling {
         return Exchanges.owning(
                 body,
                 body instanceof ResponseBody.Streamed stored
-                        ? GrpcResponses.streamed(sink -> stored.writeTo(sink, GrpcFrames.INSTANCE))
-                        : GrpcMarshalling.marshal(body.message(), RESPONSES, writer, materializer.system(), ERRORS));
+                        ? GrpcResponses.streamed(target -> stored.writeTo(target.sink(), GrpcFrames.INSTANCE))
+                        : marshal(body.message()));
     }
 
-    HttpResponse marshalStream(Source<ResponseBody, NotUsed> responses) {
-        var messages = responses.map(ResponseBody::message);
-        return GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS);
+    private HttpResponse marshal(Message message) {
+        return GrpcMarshalling.marshal(message, RESPONSES, writer, materializer.system(), ERRORS);
+    }
+
+    /** Returns a message of a stream together with its frame. */
+    ResponseBody marshalStreamed(ResponseBody body) {
+        var response = marshal(body.message());
+        return new Marshalled(body.message(), ((HttpEntity.Strict) response.entity()).data());
+    }
+
+    private record Marshalled(Message message, ByteString frame) implements ResponseBody {
+        @Override
+        public int sizeBytes() {
+            return message.getSerializedSize();
+        }
+
+        @Override
+        public List<Encoding> encode(ResponseFormat format) {
+            return List.of(new Encoding(frame.length(), frame::copyToBuffer));
+        }
     }
 
     /** Limits the number of nested messages, and allows deeper nesting than protobuf's default. */

@@ -1,5 +1,6 @@
 package io.actd.grpc.transport;
 
+import io.actd.grpc.call.ChunkReader;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.gateway.JsonWriter;
 import io.actd.grpc.rpc.GrpcResponses;
@@ -16,11 +17,16 @@ import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RequestEntity;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
 
@@ -53,7 +59,7 @@ abstract class Exchange {
     private MemoryBudgets.Share memory;
 
     private boolean headersOnly;
-    private boolean privileged;
+
     private boolean renewsLeases;
     /** Whether the handler has yet to respond. */
     private boolean pending;
@@ -129,10 +135,6 @@ abstract class Exchange {
         return memory;
     }
 
-    final boolean isPrivileged() {
-        return privileged;
-    }
-
     final boolean isClosed() {
         return lifetime.closed().isDone();
     }
@@ -172,8 +174,7 @@ abstract class Exchange {
             return false;
         }
         admission = opened;
-        privileged = opened.sender.privileged();
-        renewsLeases = privileged && opened.route.isClientStreaming();
+        renewsLeases = opened.sender.privileged() && opened.route.isClientStreaming();
         if (renewsLeases) connection.keepAliveStreams++;
         return true;
     }
@@ -255,7 +256,7 @@ abstract class Exchange {
     private void callHandler(Admission admitted, boolean large) {
         var origin = connection.origin(admitted.sender, lifetime.afterQueuing(admitted.queuedNanos()));
         try {
-            var request = admitted.head.toRequest(template(), origin, admitted.route, body::entity);
+            var request = request(admitted, origin);
             var response = large
                     ? callOffLoop(request)
                     : connection.port.handler.apply(request).toCompletableFuture();
@@ -271,6 +272,16 @@ abstract class Exchange {
             lifetime.releaseAdmitted();
             reject(e);
         }
+    }
+
+    /** Builds the request. A gRPC handler reads an incomplete body directly, so that of an RPC needs no entity. */
+    private HttpRequest request(Admission admitted, Caller.Origin origin) throws RequestHead.RejectedException {
+        var head = admitted.head;
+        if (!head.isGrpc() || body.isStrict()) return head.toRequest(template(), origin, admitted.route, body::entity);
+        Function<ContentType, RequestEntity> entity = admitted.route.grpcUri() == null
+                ? body::entity
+                : type -> HttpEntities.create(type, ByteString.emptyByteString());
+        return head.toRequest(template(), origin, admitted.route, entity).addAttribute(ChunkReader.ATTRIBUTE, body);
     }
 
     private CompletableFuture<HttpResponse> callOffLoop(HttpRequest request) {

@@ -1,5 +1,6 @@
 package io.actd.grpc.transport;
 
+import io.actd.grpc.call.ChunkReader;
 import io.actd.grpc.limit.RequestBuffer;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The bytes of a request that the handler has not read yet. They count as memory of the connection, unless the request
  * is admitted.
  */
-final class RequestBody {
+final class RequestBody implements ChunkReader {
     /** The array for a whole body is allocated once this fraction has arrived, so that a mere length costs nothing. */
     private static final int GROWTH = 16;
 
@@ -51,8 +52,8 @@ final class RequestBody {
     private boolean complete;
     private boolean discarding;
 
-    /** Whether the handler has run the {@link #source}. The only field that the handler's thread uses. */
-    private volatile boolean materialized;
+    /** Whether the handler has begun to read. The only field that the handler's thread uses. */
+    private volatile boolean claimed;
 
     /** Not null while the handler waits for bytes. */
     private @Nullable CompletableFuture<Optional<ByteString>> demand;
@@ -166,6 +167,11 @@ final class RequestBody {
         return fits;
     }
 
+    /** Returns whether the {@link #entity} is strict. */
+    boolean isStrict() {
+        return complete && failure == null;
+    }
+
     /** Returns the body as a strict entity if it is complete, and otherwise as a stream. */
     RequestEntity entity(ContentType type) {
         if (failure != null) return HttpEntities.createChunked(type, Source.failed(failure));
@@ -176,21 +182,26 @@ final class RequestBody {
     Source<ByteString, NotUsed> source() {
         return PullSource.of(() -> CompletableFuture.completedFuture(this), RequestBody::read, RequestBody::cancel)
                 .mapMaterializedValue(notUsed -> {
-                    materialized = true;
+                    claimed = true;
                     return notUsed;
                 });
     }
 
-    private CompletionStage<Optional<ByteString>> read() {
+    @Override
+    public CompletionStage<Optional<ByteString>> read() {
+        claimed = true;
         var next = new CompletableFuture<Optional<ByteString>>();
-        boolean open = connection.execute(() -> {
+        Runnable await = () -> {
             demand = next;
             deliver();
-        });
-        return open ? next : CompletableFuture.failedFuture(new RpcException(GrpcStatus.CONTEXT_CANCELED));
+        };
+        if (connection.channel.eventLoop().inEventLoop()) await.run();
+        else if (!connection.execute(await)) next.completeExceptionally(new RpcException(GrpcStatus.CONTEXT_CANCELED));
+        return next;
     }
 
-    private void cancel() {
+    @Override
+    public void cancel() {
         connection.execute(() -> {
             discard();
             exchange.closeIfDone();
@@ -224,7 +235,7 @@ final class RequestBody {
      * flow control forever.
      */
     void discardIfIgnored() {
-        if (!complete && !materialized) discard();
+        if (!complete && !claimed) discard();
     }
 
     /** Drops the bytes that have arrived and those that will. */

@@ -1,6 +1,7 @@
 package io.actd.grpc.transport;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.call.StreamedBody;
 import io.actd.grpc.rpc.GrpcResponses;
@@ -18,20 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
-import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.Trailer;
 import org.apache.pekko.stream.AbruptStageTerminationException;
 import org.apache.pekko.stream.AbruptTerminationException;
-import org.apache.pekko.stream.ActorAttributes;
-import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.KillSwitch;
-import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,8 +48,8 @@ final class ResponseSender implements ResponseSink {
 
     private static final CompletableFuture<Void> CONTINUE = CompletableFuture.completedFuture(null);
 
-    /** Keep-alives must not wait behind the other streams, whose dispatcher runs them first in, first out. */
-    private static final Attributes PRIVILEGED = ActorAttributes.dispatcher(Dispatchers.DefaultDispatcherId());
+    private static final ResponseSink CLOSED =
+            (bytes, remainingBytes) -> CompletableFuture.failedFuture(new RpcException(GrpcStatus.CONTEXT_CANCELED));
 
     private final Exchange exchange;
     private final ClientConnection connection;
@@ -69,8 +63,7 @@ final class ResponseSender implements ResponseSink {
     /** Frees the memory that the handler holds for a large strict body. */
     private Runnable release = () -> {};
 
-    private List<Tuple2<String, String>> trailers = List.of();
-    private @Nullable KillSwitch stream;
+    private boolean streamed;
 
     /** A read of the store or a watch may still write after its stream has failed. */
     private boolean streamEnded;
@@ -88,7 +81,7 @@ final class ResponseSender implements ResponseSink {
     }
 
     boolean isStreamed() {
-        return stream != null;
+        return streamed;
     }
 
     /**
@@ -106,7 +99,8 @@ final class ResponseSender implements ResponseSink {
             sendStrict(response, strict.data());
         } else if (exchange.tryReserveResponseStream()) {
             exchange.writeHeaders(response, false);
-            connection.flushSoon();
+            // As in etcd, the headers of a gRPC call leave with its first message.
+            if (!GrpcResponses.isGrpc(response)) connection.flushSoon();
             stream(StreamedBody.of(response));
         } else {
             discard(response);
@@ -117,7 +111,9 @@ final class ResponseSender implements ResponseSink {
     private void sendStrict(HttpResponse response, ByteString body) {
         var held = response.getAttribute(Exchanges.RELEASE);
         held.ifPresent(action -> release = action);
-        response.getAttribute(AttributeKeys.trailer).ifPresent(trailer -> setTrailers((Trailer) trailer));
+        List<Tuple2<String, String>> trailers = response.getAttribute(AttributeKeys.trailer)
+                .map(trailer -> CollectionConverters.asJava(((Trailer) trailer).headers()))
+                .orElse(List.of());
         exchange.writeHeaders(response, false);
         var written = exchange.writeData(toBuffer(body), 0);
         finish(exchange.writeEnd(trailers));
@@ -127,27 +123,14 @@ final class ResponseSender implements ResponseSink {
 
     /** Starts to send a body whose headers are written. */
     void stream(StreamedBody body) {
-        var running = body.writeTo(this)
-                .map(ChunkStreamPart.class::cast)
-                .viaMat(KillSwitches.single(), Keep.right())
-                .toMat(Sink.foreachAsync(1, this::writeChunk), Keep.both())
-                .withAttributes(exchange.isPrivileged() ? PRIVILEGED : Attributes.none())
-                .run(connection.port.materializer);
-        stream = running.first();
-        running.second().whenCompleteAsync((done, failure) -> onStreamEnd(failure), connection::execute);
-    }
-
-    private CompletableFuture<Void> writeChunk(ChunkStreamPart chunk) {
-        if (chunk instanceof HttpEntity.LastChunk last) {
-            connection.execute(() -> setTrailers(Trailer.apply(last.trailer())));
-        }
-        // Copies now, so that the bytes do not wait on the heap and survive collections.
-        return chunk.data().isEmpty() ? CONTINUE : writeBuffer(toBuffer(chunk.data()), 0);
+        streamed = true;
+        body.writeTo(new StreamedBody.Target(this, exchange.lifetime.closed(), connection.port.materializer))
+                .whenCompleteAsync(this::onStreamEnd, connection::execute);
     }
 
     @Override
     public CompletableFuture<Void> write(Encoding bytes, long remainingBytes) {
-        if (exchange.isClosed()) return CompletableFuture.failedFuture(new RpcException(GrpcStatus.CONTEXT_CANCELED));
+        if (exchange.isClosed()) return CLOSED.write(bytes, remainingBytes);
         int length = bytes.length();
         if (length == 0) return CONTINUE;
         var buffer = connection.channel.alloc().ioBuffer(length, length);
@@ -202,11 +185,12 @@ final class ResponseSender implements ResponseSink {
         return over;
     }
 
-    private void onStreamEnd(@Nullable Throwable failure) {
+    private void onStreamEnd(List<HttpHeader> trailers, @Nullable Throwable failure) {
         streamEnded = true;
         if (exchange.isClosed()) return;
         if (failure == null) {
-            finish(exchange.writeEnd(trailers));
+            finish(exchange.writeEnd(
+                    Lists.transform(trailers, trailer -> new Tuple2<>(trailer.name(), trailer.value()))));
         } else if (failure instanceof AbruptStageTerminationException
                 || failure instanceof AbruptTerminationException) {
             connection.abort(); // the member has stopped; gRPC would report a reset as INTERNAL, and not as UNAVAILABLE
@@ -214,10 +198,6 @@ final class ResponseSender implements ResponseSink {
             log.atWarn().addKeyValue("error", failure.toString()).log("failed to stream response; resetting it");
             exchange.reset();
         }
-    }
-
-    private void setTrailers(Trailer trailer) {
-        trailers = CollectionConverters.asJava(trailer.headers());
     }
 
     /**
@@ -294,14 +274,13 @@ final class ResponseSender implements ResponseSink {
         response.getAttribute(Exchanges.RELEASE).ifPresent(Runnable::run);
         var materializer = connection.port.materializer;
         if (!response.entity().isStrict() && !materializer.isShutdown()) {
-            response.entity().getDataBytes().runWith(Sink.cancelled(), materializer);
+            StreamedBody.of(response).writeTo(new StreamedBody.Target(CLOSED, CONTINUE, materializer));
         }
     }
 
-    /** Frees all memory, and stops a streamed body. */
+    /** Frees all memory. */
     void close() {
         releaseHandlerMemory();
         uncount(countedBytes);
-        if (stream != null) stream.shutdown();
     }
 }

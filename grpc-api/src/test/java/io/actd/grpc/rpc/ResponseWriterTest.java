@@ -5,20 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.SnapshotResponse;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.ResponseWriter;
-import io.actd.requests.RpcException;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Source;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,7 +25,6 @@ class ResponseWriterTest {
                     .setBlob(ByteString.copyFrom(new byte[1016]))
                     .build()));
 
-    private final ActorTestKit kit = ActorTestKit.create();
     private final List<Integer> writes = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> clientReads = new CompletableFuture<>();
     private final ResponseWriter writer = new ResponseWriter(
@@ -40,12 +33,7 @@ class ResponseWriterTest {
                 return clientReads;
             },
             GrpcFrames.INSTANCE,
-            Materializer.matFromSystem(kit.system()));
-
-    @AfterEach
-    void stop() {
-        kit.shutdownTestKit();
-    }
+            Runnable::run);
 
     @Test
     void clientStalls_getsOneBufferUntilItReads() {
@@ -75,8 +63,7 @@ class ResponseWriterTest {
     void callFailsWhileClientStalls_restOfTheBatchIsDropped() {
         var written = writer.write(BATCH);
 
-        var call = writer.writeAll(Source.failed(new RpcException(EtcdError.DEADLINE_EXCEEDED)));
-        assertThrows(CompletionException.class, call.run(kit.system()).toCompletableFuture()::join);
+        writer.close();
         clientReads.complete(null);
 
         assertThrows(CompletionException.class, written::join);

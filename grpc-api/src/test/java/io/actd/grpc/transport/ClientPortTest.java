@@ -15,16 +15,21 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.election.ElectionGrpc;
+import io.actd.protocol.election.LeaderRequest;
 import io.actd.requests.LimitReporter;
 import io.actd.requests.memory.ClientMemory;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -159,7 +164,7 @@ class ClientPortTest {
     }
 
     @Test
-    void streamsAreTerminatedAbruptly_grpcClientGetsUnavailable(@TempDir Path dir) throws Exception {
+    void actorSystemTerminatesAbruptly_watcherGetsUnavailable(@TempDir Path dir) throws Exception {
         try (var server = TestServer.start(dir)) {
             var responses = new LinkedBlockingQueue<WatchResponse>();
             var status = new CompletableFuture<Status>();
@@ -183,9 +188,27 @@ class ClientPortTest {
                     .build());
             assertTrue(responses.take().getCreated());
 
-            SystemMaterializer.get(server.system()).materializer().shutdown();
+            server.system().terminate();
 
             assertEquals(Status.Code.UNAVAILABLE, status.get().getCode(), status.get()::toString);
+        }
+    }
+
+    @Test
+    void sourceOfAStreamIsTerminatedAbruptly_grpcClientGetsUnavailable(@TempDir Path own) throws Exception {
+        try (var server = TestServer.start(own)) {
+            var leader = PutRequest.newBuilder().setKey(TestServer.bytes("e/1")).build();
+            KVGrpc.newBlockingStub(server.channel()).put(leader);
+            var leaders = ElectionGrpc.newBlockingStub(server.channel())
+                    .observe(LeaderRequest.newBuilder()
+                            .setName(TestServer.bytes("e"))
+                            .build());
+            assertEquals(leader.getKey(), leaders.next().getKv().getKey());
+
+            SystemMaterializer.get(server.system()).materializer().shutdown();
+
+            var failure = assertThrows(StatusRuntimeException.class, leaders::next);
+            assertEquals(Status.Code.UNAVAILABLE, failure.getStatus().getCode(), failure::toString);
         }
     }
 

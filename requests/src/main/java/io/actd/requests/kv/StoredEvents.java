@@ -13,16 +13,13 @@ import io.actd.requests.ResponseFormat;
 import io.actd.requests.ResponseSink;
 import io.actd.requests.RpcException;
 import io.actd.requests.Shared;
-import io.actd.statemachine.operation.Operation;
+import io.actd.requests.WriteLoop;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.javadsl.Source;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,24 +54,28 @@ record StoredEvents(DeferredWatchResponse response, Call call) implements Respon
     }
 
     /**
-     * Returns a source that reads the events from the store, and writes them to the sink. A chunk or a frame begins
-     * with its length, so a format that needs one has the response encoded twice.
+     * Reads the events from the store, and writes them to the sink. A chunk or a frame begins with its length, so a
+     * format that needs one has the response encoded twice.
      */
     @Override
-    public Source<Void, NotUsed> writeTo(ResponseSink sink, ResponseFormat format) {
-        if (!format.needsChunkPerMessage()) return parts(format).mapAsync(1, part -> sink.write(part, 0));
-        return parts(format).fold(0L, (bytes, part) -> bytes + part.length()).flatMapConcat(bytes -> {
-            var remaining = new AtomicLong(bytes);
-            return parts(format).mapAsync(1, part -> sink.write(part, remaining.addAndGet(-part.length())));
-        });
+    public CompletableFuture<Void> writeTo(ResponseSink sink, ResponseFormat format) {
+        if (!format.needsChunkPerMessage()) return forEachPart(format, part -> sink.write(part, 0));
+        var remaining = new AtomicLong();
+        return forEachPart(format, part -> {
+                    remaining.addAndGet(part.length());
+                    return CompletableFuture.completedFuture(null);
+                })
+                .thenCompose(
+                        measured -> forEachPart(format, part -> sink.write(part, remaining.addAndGet(-part.length()))));
     }
 
-    private Source<Encoding, NotUsed> parts(ResponseFormat format) {
-        return Source.unfoldAsync(
-                new Cursor(format),
-                cursor -> CompletableFuture.supplyAsync(
-                        () -> Optional.ofNullable(cursor.next()).map(part -> Pair.create(cursor, part)),
-                        call.executor(Operation.Work.CHUNK)));
+    private CompletableFuture<Void> forEachPart(
+            ResponseFormat format, Function<Encoding, CompletableFuture<Void>> write) {
+        var cursor = new Cursor(format);
+        return WriteLoop.run(call, null, () -> {
+            var part = cursor.next();
+            return part == null ? null : write.apply(part);
+        });
     }
 
     /** How far one response is sent. One thread at a time. */

@@ -16,10 +16,11 @@ import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.requests.Call;
 import io.actd.requests.ClientType;
-import io.actd.requests.FlowStage;
 import io.actd.requests.Limit;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
+import io.actd.requests.StreamHandler;
+import io.actd.requests.StreamTransport;
 import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.operation.Operation;
 import java.util.ArrayList;
@@ -28,17 +29,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.stage.AsyncCallback;
-import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects one Watch RPC to its {@link WatchStream}. The stage passes the client's requests to that actor, and emits
- * nothing: the actor writes its responses itself, one batch at a time, and so learns how fast the client reads (spec
- * W-32).
+ * Connects one Watch RPC to its {@link WatchStream}. It passes the client's requests to that actor. The actor writes
+ * its responses itself, one batch at a time, and so learns how fast the client reads (spec W-32).
  *
  * <p>The stream and each of its watches are charged to the caller's memory. A watch is charged from the arrival of its
  * request until it is cancelled.
@@ -46,10 +42,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The client's half-close does not close the stream (spec W-34). However the RPC terminates, the actor receives
  * {@link WatchStream.Closed} once, even if it is created only afterwards.
  */
-final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
+final class WatchBridge extends StreamHandler<WatchRequest> implements WatchResponseSink {
     private static final int MAX_UNACKNOWLEDGED = 16;
 
-    /** Heap of an idle stream: its actor, its stages, and its queued cancel and progress requests. */
+    /** Heap of an idle stream: its actor, its call, and its queued cancel and progress requests. */
     private static final long STREAM_BYTES = 16 << 10;
 
     /** Heap of a watch in its stream and in the hub, without its keys. */
@@ -58,24 +54,27 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
     /** A larger batch is encoded on a pool, because the actor may run on an event loop. */
     private static final int MAX_ENCODED_BY_ACTOR_BYTES = 64 << 10;
 
-    private final Call call;
     private final Executor pool;
     private final Client client;
     private final boolean resumable;
-    private final Function<List<ResponseBody>, CompletableFuture<Void>> writer;
+    private final MemoryBudgets.Reservation memory;
+    private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
+    private int unacknowledged;
+
+    /** True while a request waits until this member can validate the caller's token. */
+    private boolean authenticating;
 
     /**
-     * Creates the stage for one watch stream.
+     * Creates the handler of one watch stream.
      *
      * @param resumable true if the responses go to a client, and false if a part of this member consumes them
-     * @param writer sends a batch of responses; its future completes when the next may follow
      */
-    WatchBridge(Call call, boolean resumable, Function<List<ResponseBody>, CompletableFuture<Void>> writer) {
-        this.writer = writer;
-        this.call = call;
+    WatchBridge(Call call, StreamTransport<WatchRequest> transport, boolean resumable) {
+        super(call, transport);
         this.pool = call.processor().system().dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
         this.resumable = resumable;
         this.client = call.client();
+        this.memory = call.reserve(MemoryBudgets.Budget.LONG_LIVED, Limit.WATCHES);
     }
 
     /**
@@ -98,180 +97,148 @@ final class WatchBridge extends FlowStage<WatchRequest, ResponseBody> {
     }
 
     @Override
-    public GraphStageLogic createLogic(Attributes attributes) {
-        return new Logic();
+    protected void onStart() {
+        if (!memory.tryAdd(STREAM_BYTES)) throw new RpcException(EtcdError.TOO_MANY_WATCHES);
+        after(opened, stream -> requestMore());
+        if (resumable) {
+            call.drainBeforeFailure(
+                    (onlyIfResumable, end) -> tell(new WatchStream.Drain(onlyIfResumable, () -> pool.execute(end))));
+        }
+        call.member().watchHub().tell(new WatchHub.Open(this, opened));
     }
 
-    private final class Logic extends HandlerLogic implements WatchResponseSink {
-        private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
-        private final AsyncCallback<Logic> onOpened = createAsyncCallback(Logic::requestMore);
-        private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
-        private final AsyncCallback<WatchStream.Request> onAuthenticated = createAsyncCallback(this::deliver);
-        private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
-        private final MemoryBudgets.Reservation memory = call.reserve(MemoryBudgets.Budget.LONG_LIVED, Limit.WATCHES);
+    @Override
+    protected void onRequest(WatchRequest untrimmed) {
+        var received = trimmed(untrimmed);
+        var create = received.getCreateRequest();
+        boolean overLimit = received.hasCreateRequest()
+                && !memory.tryAdd(
+                        watchBytes(create.getKey().size() + create.getRangeEnd().size()));
+        var request = new WatchStream.Request(
+                overLimit ? WatchRequest.getDefaultInstance() : received, overLimit, () -> execute(this::accepted));
+        authenticating = true;
+        after(call.awaitToken(), known -> deliver(request));
+    }
 
-        private int unacknowledged;
-        /** True while a request waits until this member can validate the caller's token. */
-        private boolean authenticating;
+    private void deliver(WatchStream.Request request) {
+        authenticating = false;
+        unacknowledged++;
+        tell(request);
+        requestMore();
+    }
 
-        @Override
-        public void onPush() {
-            receive(trimmed(grab(in)));
+    private void accepted() {
+        unacknowledged--;
+        requestMore();
+    }
+
+    private void requestMore() {
+        if (!authenticating && unacknowledged < MAX_UNACKNOWLEDGED) readNext();
+    }
+
+    @Override
+    protected void onHalfClose() {
+        // spec W-34
+    }
+
+    @Override
+    protected void onStop() {
+        memory.close();
+        tell(new WatchStream.Closed());
+    }
+
+    /** Sends a command to the stream actor as soon as it exists. Thread-safe. */
+    private void tell(WatchStream.Command command) {
+        opened.thenAccept(stream -> stream.tell(command));
+    }
+
+    // From the stream actor's thread.
+
+    @Override
+    public void send(List<OutgoingResponse> responses) {
+        var bodies = new ArrayList<ResponseBody>(responses.size());
+        long bytes = 0;
+        for (var response : responses) {
+            bytes += response.sizeBytes();
+            bodies.add(
+                    switch (response) {
+                        case OutgoingResponse.InMemory inMemory -> new EventsBody(inMemory);
+                        case DeferredWatchResponse deferred -> new StoredEvents(deferred, call);
+                    });
         }
+        var sent = bytes <= MAX_ENCODED_BY_ACTOR_BYTES
+                ? transport.write(bodies)
+                : CompletableFuture.completedFuture(bodies).thenComposeAsync(transport::write, pool);
+        sent.whenComplete((written, failure) -> {
+            if (failure == null) tell(new WatchStream.Delivered());
+            else execute(() -> end(failure));
+        });
+    }
 
-        @Override
-        public void onPull() {}
+    @Override
+    public Object client() {
+        return client;
+    }
 
-        @Override
-        public void onUpstreamFinish() {
-            // spec W-34
+    @Override
+    public boolean resumesFromCreation() {
+        return call.caller().type() == ClientType.ETCD_GO;
+    }
+
+    @Override
+    public void onReleased(int keyBytes) {
+        memory.tryAdd(-watchBytes(keyBytes));
+    }
+
+    @Override
+    public @Nullable EtcdError authorize(RangeRequest range) {
+        try {
+            call.authorize(WatchKeys.of(
+                    WatchCreateRequest.newBuilder().setKey(range.getKey()).setRangeEnd(range.getRangeEnd())));
+            return null;
+        } catch (RequestException denied) {
+            return denied.error();
         }
+    }
 
-        @Override
-        public void preStart() {
-            if (!memory.tryAdd(STREAM_BYTES)) {
-                failStage(new RpcException(EtcdError.TOO_MANY_WATCHES));
-                return;
-            }
-            opened.thenRun(() -> onOpened.invoke(this));
-            if (resumable) {
-                call.drainBeforeFailure((onlyIfResumable, end) ->
-                        tell(new WatchStream.Drain(onlyIfResumable, () -> pool.execute(end))));
-            }
-            call.member().watchHub().tell(new WatchHub.Open(this, opened));
-        }
+    @Override
+    public Object authVersion() {
+        return call.member().state().auth();
+    }
 
-        @Override
-        public void postStop() {
-            memory.close();
-            tell(new WatchStream.Closed());
-        }
+    @Override
+    public boolean isStillPermitted(KeyRange range) {
+        return call.isStillPermitted(
+                WatchKeys.of(WatchCreateRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end())));
+    }
 
-        /** Sends a command to the stream actor as soon as it exists. Thread-safe. */
-        private void tell(WatchStream.Command command) {
-            opened.thenAccept(stream -> stream.tell(command));
-        }
-
-        // From the stream actor's thread.
-
-        @Override
-        public void send(List<OutgoingResponse> responses) {
-            var bodies = new ArrayList<ResponseBody>(responses.size());
-            long bytes = 0;
-            for (var response : responses) {
-                bytes += response.sizeBytes();
-                bodies.add(
-                        switch (response) {
-                            case OutgoingResponse.InMemory inMemory -> new EventsBody(inMemory);
-                            case DeferredWatchResponse deferred -> new StoredEvents(deferred, call);
-                        });
-            }
-            var sent = bytes <= MAX_ENCODED_BY_ACTOR_BYTES
-                    ? writer.apply(bodies)
-                    : CompletableFuture.completedFuture(bodies).thenComposeAsync(writer, pool);
-            sent.whenComplete((written, failure) -> {
-                if (failure == null) tell(new WatchStream.Delivered());
-                else onFailed.invoke(failure);
-            });
-        }
-
-        @Override
-        public Object client() {
-            return client;
-        }
-
-        @Override
-        public boolean resumesFromCreation() {
-            return call.caller().type() == ClientType.ETCD_GO;
-        }
-
-        @Override
-        public void onReleased(int keyBytes) {
-            memory.tryAdd(-watchBytes(keyBytes));
-        }
-
-        @Override
-        public @Nullable EtcdError authorize(RangeRequest range) {
-            try {
-                call.authorize(WatchKeys.of(
-                        WatchCreateRequest.newBuilder().setKey(range.getKey()).setRangeEnd(range.getRangeEnd())));
-                return null;
-            } catch (RequestException denied) {
-                return denied.error();
-            }
-        }
-
-        @Override
-        public Object authVersion() {
-            return call.member().state().auth();
-        }
-
-        @Override
-        public boolean isStillPermitted(KeyRange range) {
-            return call.isStillPermitted(WatchKeys.of(
-                    WatchCreateRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end())));
-        }
-
-        @Override
-        public @Nullable RequestException admit(int watches) {
-            try {
-                call.observers().onWatchCount(watches);
-                return null;
-            } catch (RequestException rejected) {
-                return rejected;
-            }
-        }
-
-        @Override
-        public void onCanceled(int watches) {
+    @Override
+    public @Nullable RequestException admit(int watches) {
+        try {
             call.observers().onWatchCount(watches);
+            return null;
+        } catch (RequestException rejected) {
+            return rejected;
         }
+    }
 
-        @Override
-        public void fail(EtcdError error) {
-            onFailed.invoke(new RpcException(error));
-        }
+    @Override
+    public void onCanceled(int watches) {
+        call.observers().onWatchCount(watches);
+    }
 
-        @Override
-        public Optional<Executor> executor() {
-            return Optional.of(call.executor(Operation.Work.CHUNK));
-        }
+    @Override
+    public void fail(EtcdError error) {
+        execute(() -> end(new RpcException(error)));
+    }
 
-        @Override
-        public @Nullable EventLoop eventLoop() {
-            return call.caller().origin().eventLoop();
-        }
+    @Override
+    public Optional<Executor> executor() {
+        return Optional.of(call.executor(Operation.Work.CHUNK));
+    }
 
-        // From the stage's thread.
-
-        private void receive(WatchRequest received) {
-            var create = received.getCreateRequest();
-            boolean overLimit = received.hasCreateRequest()
-                    && !memory.tryAdd(watchBytes(
-                            create.getKey().size() + create.getRangeEnd().size()));
-            var request = new WatchStream.Request(
-                    overLimit ? WatchRequest.getDefaultInstance() : received, overLimit, () -> onAccepted.invoke(this));
-            authenticating = true;
-            call.awaitToken().whenComplete((known, failure) -> {
-                if (failure == null) onAuthenticated.invoke(request);
-                else onFailed.invoke(failure);
-            });
-        }
-
-        private void deliver(WatchStream.Request request) {
-            authenticating = false;
-            unacknowledged++;
-            tell(request);
-            requestMore();
-        }
-
-        private void accepted() {
-            unacknowledged--;
-            requestMore();
-        }
-
-        private void requestMore() {
-            if (!authenticating && unacknowledged < MAX_UNACKNOWLEDGED && !isClosed(in) && !hasBeenPulled(in)) pull(in);
-        }
+    @Override
+    public @Nullable EventLoop eventLoop() {
+        return call.caller().origin().eventLoop();
     }
 }

@@ -5,14 +5,15 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.requests.Call;
-import io.actd.requests.PushStage;
 import io.actd.requests.ResponseBody;
+import io.actd.requests.StreamHandler;
 import io.actd.requests.StreamOperation;
+import io.actd.requests.StreamStage;
+import io.actd.requests.StreamTransport;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
@@ -25,21 +26,9 @@ public record WatchKeys(WatchRequest request) implements StreamOperation, Simple
         return new WatchKeys(WatchRequest.newBuilder().setCreateRequest(create).build());
     }
 
-    /**
-     * Serves a stream of requests. A request that is denied cancels its watch, and leaves the stream open. A gRPC
-     * client gets the responses straight from the watch actor. For any other caller, the flow emits them.
-     */
-    public static Flow<WatchRequest, ResponseBody, NotUsed> serve(Call call) {
-        return connect(call, true);
-    }
-
-    private static Flow<WatchRequest, ResponseBody, NotUsed> connect(Call call, boolean resumable) {
-        var emitted = new PushStage<ResponseBody>();
-        var bridge = new WatchBridge(call, resumable, batch -> {
-            var written = call.tryWrite(batch);
-            return written != null ? written : emitted.offer(batch);
-        });
-        return Flow.fromGraph(bridge).via(emitted);
+    /** Serves a stream of requests. A request that is denied cancels its watch, and leaves the stream open. */
+    public static StreamHandler<WatchRequest> serve(Call call, StreamTransport<WatchRequest> transport) {
+        return new WatchBridge(call, transport, true);
     }
 
     @Override
@@ -61,6 +50,7 @@ public record WatchKeys(WatchRequest request) implements StreamOperation, Simple
 
     @Override
     public Source<ResponseBody, NotUsed> open(Call call) {
-        return Source.single(request).via(connect(call, false));
+        return Source.single(request)
+                .via(StreamStage.<WatchRequest>flow(transport -> new WatchBridge(call, transport, false).start()));
     }
 }

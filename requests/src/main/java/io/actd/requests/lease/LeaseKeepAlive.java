@@ -9,7 +9,8 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.requests.ResponseBody;
+import io.actd.requests.StreamHandler;
+import io.actd.requests.StreamTransport;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Permissions;
@@ -17,8 +18,6 @@ import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Flow;
 
 /** Renews a lease (spec L-10 to L-14). */
 public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure, SimpleOperation {
@@ -28,8 +27,9 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
     /**
      * Returns one response for each request, in order (spec L-10). The client's half-close completes the stream (L-15).
      */
-    public static Flow<LeaseKeepAliveRequest, ResponseBody, NotUsed> serve(Call call) {
-        return Flow.fromGraph(new KeepAlivePipeline(call));
+    public static StreamHandler<LeaseKeepAliveRequest> serve(
+            Call call, StreamTransport<LeaseKeepAliveRequest> transport) {
+        return new KeepAlivePipeline(call, transport);
     }
 
     @Override
