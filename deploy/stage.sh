@@ -19,7 +19,8 @@ for jar in cli/target/tools/lib/*.jar; do
     fi
 done
 rm -f "$top"/lib/tools/lib/error_prone_annotations-* # for compilers only; the bill of materials has the version of the server
-cp node/src/main/scripts/find-jdk.sh cli/src/main/scripts/tool.sh "$top/lib/scripts/"
+cp node/src/main/scripts/find-jdk.sh node/src/main/scripts/lock.sh node/src/main/scripts/warm-later.sh cli/src/main/scripts/tool.sh \
+    "$top/lib/scripts/"
 cp node/src/main/scripts/train.sh "$top/lib/scripts/train-actd.sh"
 cp cli/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"
 sh deploy/copy-documentation.sh "$top"

@@ -85,12 +85,8 @@ is_trained() {
 # ensure_trained DIST: creates the AOT cache of actd, once for each build and JDK. actd can run whatever the result.
 ensure_trained() (
     program=actd dist=$1
-    # JVM options other than the heap size, such as an agent or another collector, may make the JVM ignore the cache.
-    for option in ${ACTD_JAVA_OPTS-}; do
-        case $option in -Xmx* | -XX:MaxHeapSize=*) ;; *) exit ;; esac
-    done
     unset ACTD_JAVA_OPTS
-    [ -z "${ACTD_NO_REBUILD-}" ] && [ -w "$home" ] && [ -w "$dist" ] && ! is_trained "$dist" || exit
+    [ -w "$home" ] && ! is_trained "$dist" || exit
     exec >&2 </dev/null
     lock_build && ! is_trained "$dist" || exit
     echo "actd: creating the AOT cache, with which this build starts faster; ACTD_NO_REBUILD=1 skips this"

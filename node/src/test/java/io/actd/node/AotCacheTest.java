@@ -126,6 +126,42 @@ class AotCacheTest {
                 """));
     }
 
+    @Test
+    @Timeout(60)
+    void releaseWithoutCache_trainsOnceBesideItsMember() throws Exception {
+        createRelease("""
+                case $* in
+                *TrainingRun*) echo "train$NOTIFY_SOCKET" >>launches ;;
+                *) echo run >>launches; : >started; until [ -e lib/actd/aot-inputs ]; do /bin/sleep 0.05; done ;;
+                esac""");
+        assertEquals("run train run", launches("export NOTIFY_SOCKET=/systemd; actd; actd"));
+    }
+
+    @Test
+    @Timeout(60)
+    void memberOfAReleaseEndsSoon_nothingIsTrained() throws Exception {
+        createRelease("echo run >>launches");
+        assertEquals(
+                "run",
+                launches("actd; : >started; sh lib/scripts/warm-later.sh . $(sh -c 'echo $$') 2>/dev/null || true"));
+    }
+
+    /**
+     * An unpacked release without a cache, on a host with 8 GiB. Its {@code sleep} waits only for the file
+     * {@code started}.
+     */
+    private void createRelease(String java) throws Exception {
+        fakeJava(java);
+        shell("""
+        mkdir "$0/actd" && mv "$0/lib" "$0/actd" && mkdir -p "$0/lib/scripts" "$0/lib/tools" "$0/bin" && mv "$0/actd" "$0/lib"
+        cp ../deploy/actd-warm "$0/bin" && cp src/main/scripts/train.sh "$0/lib/scripts/train-actd.sh"
+        for script in find-jdk lock warm-later; do cp "src/main/scripts/$script.sh" "$0/lib/scripts"; done
+        sed 's/^if . -r "$scripts.build.sh" .; then/kib=8388608; &/' ../bin/actd >"$0/bin/actd"
+        cd "$0" && : >lib/scripts/train-tools.sh
+        printf '#!/bin/sh\\nuntil [ -e started ]; do /bin/sleep 0.05; done\\n' >bin/sleep && chmod +x bin/*
+        """);
+    }
+
     /** An up-to-date checkout without a cache, whose JVM prints its arguments and records why it was started. */
     private void createCheckout(int trainingStatus) throws Exception {
         fakeJava("case $* in *TrainingRun*) echo train >>launches; exit " + trainingStatus
