@@ -331,7 +331,7 @@ final class MemberFacade implements MemberApi {
                 && state.appliedTerm() == raft.term()
                 && state.appliedIndex() >= raft.commitIndex()
                 && state.membership().isLoneVoter(memberId)
-                && raft == status
+                && raft.equals(status)
                 && !closed;
     }
 

@@ -46,7 +46,7 @@ record StoredBody(ResponseReader reader, int sizeBytes, Runnable release, Call c
         return WriteLoop.run(call, PullSource.STALL_TIMEOUT, step).handle((done, failure) -> {
             release.run();
             if (failure != null) throw call.responseError(failure);
-            return done;
+            return null;
         });
     }
 
