@@ -3,7 +3,7 @@
 //
 // It prints "ready" when its clients are connected, and starts when its standard input is closed. At the end it prints
 // a line with the elapsed seconds and the number of failures, then the latency of each operation in microseconds.
-// The workloads "commands", "churn" and "overload" differ: see serveCommands and serveSteps.
+// The workloads "commands", "breadth", "churn" and "overload" differ: see serveCommands and serveSteps.
 package main
 
 import (
@@ -51,7 +51,7 @@ type run struct {
 func main() {
 	endpoints := flag.String("endpoints", "http://127.0.0.1:2379", "client URLs; the clients are spread over them")
 	pki := flag.String("pki", "", "directory with ca.crt, client.crt and client.key, for mutual TLS")
-	name := flag.String("workload", "prepare", "commands, churn, overload, or one of those in workloads.go")
+	name := flag.String("workload", "prepare", "commands, breadth, churn, overload, or one of those in workloads.go")
 	source := flag.String("source", "", "local IP address of the connections")
 	clients := flag.Int("clients", 64, "number of clients, each with its own connection")
 	seconds := flag.Int("seconds", 3, "for how long new operations are started; for commands, the deadline of each")
@@ -61,6 +61,9 @@ func main() {
 	switch *name {
 	case "commands":
 		serveCommands(urls, time.Duration(*seconds)*time.Second)
+		return
+	case "breadth":
+		serveBreadth(urls, *pki)
 		return
 	case "churn":
 		serveChurn(urls[0])
@@ -99,24 +102,28 @@ func main() {
 
 // connect returns a client when its member serves linearizable reads.
 func connect(ctx context.Context, url, pki, source string) *clientv3.Client {
-	config := clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()}
+	config := clientConfig(url, pki)
 	if source != "" {
 		config.DialOptions = []grpc.DialOption{dialFrom(source)}
-	}
-	var err error
-	if pki != "" {
-		config.TLS, err = transport.TLSInfo{
-			TrustedCAFile: filepath.Join(pki, "ca.crt"),
-			CertFile:      filepath.Join(pki, "client.crt"),
-			KeyFile:       filepath.Join(pki, "client.key"),
-		}.ClientConfig()
-		check(err)
 	}
 	client, err := clientv3.New(config)
 	check(err)
 	_, err = client.Get(ctx, "health")
 	check(err)
 	return client
+}
+
+// clientConfig returns the settings for one member, with mutual TLS unless pki is empty.
+func clientConfig(url, pki string) clientv3.Config {
+	config := clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()}
+	if pki != "" {
+		config.TLS = must(transport.TLSInfo{
+			TrustedCAFile: filepath.Join(pki, "ca.crt"),
+			CertFile:      filepath.Join(pki, "client.crt"),
+			KeyFile:       filepath.Join(pki, "client.key"),
+		}.ClientConfig())
+	}
+	return config
 }
 
 // dialFrom gives a connection this local IP address.

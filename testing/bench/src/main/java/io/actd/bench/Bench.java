@@ -38,7 +38,8 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--members",
-            description = "with --kubernetes or --standby: members of each cluster (default: ${DEFAULT-VALUE})")
+            description =
+                    "with --breadth, --kubernetes or --standby: members of each cluster (default: ${DEFAULT-VALUE})")
     private int members = 1;
 
     @Option(names = "--baseline", description = "the launcher of another build of actd, which runs instead of etcd")
@@ -47,7 +48,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--compare",
             paramLabel = "LAUNCHER",
-            description = "compare with this earlier build on five rows of small requests, in about five minutes")
+            description = "run --breadth on three members, with this earlier build instead of etcd")
     private Optional<String> earlierBuild = Optional.empty();
 
     @Option(
@@ -58,27 +59,27 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--seconds",
-            description = "of a round (default: with --compare 5, --kubernetes 10, --fairness 6, --start 6 for idle, 30"
+            description = "of a round (default: with --breadth 1, --kubernetes 10, --fairness 6, --start 6 for idle, 30"
                     + " for cluster and 60 for ordinary), or of a step of --overload (default: 10) or"
                     + " --large (default: that of --compaction-seconds)")
     private Optional<Integer> secondsOption = Optional.empty();
 
     @Option(
             names = "--rounds",
-            description = "measured rounds (default: with --compare 2; with --failures 1; with --start 3;"
+            description = "measured rounds (default: with --breadth 3 passes; with --failures 1; with --start 3;"
                     + " with --kubernetes 1, and twice as many of update)")
     private Optional<Integer> roundsOption = Optional.empty();
 
     @Option(
             names = "--runs",
             description = "repeat everything on new members, and report the medians (default:"
-                    + " ${DEFAULT-VALUE}); for --compare, --kubernetes, --start, --standby, --sizes, --large and"
+                    + " ${DEFAULT-VALUE}); for --breadth, --kubernetes, --start, --standby, --sizes, --large and"
                     + " --overload")
     private int runs = 1;
 
     @Option(
             names = "--warm-up",
-            description = "most seconds of warm-up for each workload (default: with --compare 15; with --kubernetes 60,"
+            description = "most seconds of warm-up for each workload (default: with --kubernetes 60,"
                     + " and twice that for a cluster; with --fairness 3; with --failures 45;"
                     + " with --overload 60; with --large that of --compaction-seconds)")
     private Optional<Integer> warmUpOption = Optional.empty();
@@ -86,13 +87,22 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--only", description = "regular expression: workloads to run")
     private Pattern only = Pattern.compile(".*");
 
-    @Option(names = "--tls", description = "with --kubernetes: use mutual TLS on the client and peer ports")
+    @Option(
+            names = "--tls",
+            description = "with --kubernetes or --breadth: use mutual TLS on the client and peer ports;"
+                    + " with --breadth the clients also log in")
     private boolean tls;
 
     @Option(
             names = "--flag",
             description = "an additional flag for actd; with --baseline bin/actd the table shows what it costs")
     private List<String> flags = List.of();
+
+    @Option(names = "--breadth", description = "measure every kind of call and tool, cold and warm (needs Go)")
+    private boolean breadth;
+
+    @Option(names = "--scale", description = "with --breadth: multiplies the sizes of values and of sets of keys")
+    private double scale = 1;
 
     @Option(
             names = "--kubernetes",
@@ -219,6 +229,7 @@ public final class Bench implements Callable<Integer> {
         if (earlierBuild.isPresent()) {
             baseline = earlierBuild;
             members = 3;
+            breadth = true;
         } else if (!selectsBenchmark()) {
             System.err.println("select a benchmark, such as --kubernetes; --help lists them");
             return 2;
@@ -231,6 +242,10 @@ public final class Bench implements Callable<Integer> {
         var workDir = Files.createTempDirectory(directory.toAbsolutePath(), "actd-bench");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(workDir)));
         var selected = known.stream().filter(this::runs).toList();
+        if (breadth) {
+            measureBreadth(workDir);
+            return 0;
+        }
         if (large.isPresent()) return measureLarge(large.get(), selected, workDir) ? 0 : 1;
         if (overload) {
             var benchmark = new OverloadBenchmark(warmUpOption.orElse(60), secondsOption.orElse(10), multiples);
@@ -274,7 +289,8 @@ public final class Bench implements Callable<Integer> {
     }
 
     private boolean selectsBenchmark() {
-        return kubernetes
+        return breadth
+                || kubernetes
                 || start
                 || fairness
                 || overload
@@ -302,12 +318,8 @@ public final class Bench implements Callable<Integer> {
             throws Exception {
         try (var ours = startActd.start(members);
                 var theirs = startEtcd.start(members)) {
-            if (kubernetes) {
-                new KubernetesBenchmark(workDir, members, steadyState(10, 1, members == 1 ? 60 : 120))
-                        .compare(ours, theirs, only, results);
-            } else {
-                compareRequests(ours, theirs, results);
-            }
+            new KubernetesBenchmark(workDir, members, steadyState(10, 1, members == 1 ? 60 : 120))
+                    .compare(ours, theirs, only, results);
         }
     }
 
@@ -441,23 +453,22 @@ public final class Bench implements Callable<Integer> {
                 secondsOption.orElse(seconds), roundsOption.orElse(rounds), warmUpOption.orElse(maxWarmUpSeconds));
     }
 
-    private void compareRequests(ServerUnderTest ours, ServerUnderTest theirs, ResultsFile results) throws Exception {
-        var steadyState = steadyState(5, 2, 15);
-        int seconds = steadyState.seconds();
-        Workloads.advanceRevision(ours); // creates the key that the Gets read
-        Workloads.advanceRevision(theirs);
-        for (var workload : Workloads.SMALL_REQUESTS) {
-            if (!only.matcher(workload.name()).find()) continue;
-            var row = steadyState.compare(
-                    workload.name(), () -> round(workload, ours, seconds), () -> round(workload, theirs, seconds));
-            results.add("small requests", row.table());
+    private void measureBreadth(Path workDir) throws Exception {
+        KubernetesBenchmark.buildGenerator();
+        var length = Duration.ofSeconds(secondsOption.orElse(1));
+        var benchmark = new BreadthBenchmark(members, roundsOption.orElse(3), length, scale, tls, only, workDir);
+        // A mean of some rows would replace that of all.
+        boolean whole = only.pattern().equals(".*") && scale == 1;
+        boolean hasSection = baseline.isEmpty() && flags.isEmpty() && whole && (members == 1 || (members == 3 && !tls));
+        var results = new ResultsFile(Path.of(""), hasSection && !noWrite);
+        for (int run = 0; run < runs; run++) {
+            var ours = benchmark.run(new AlternatingRuns.Server("actd", actd, flags));
+            var theirs = benchmark.run(new AlternatingRuns.Server(other(), launcher(other()), List.of()));
+            for (var row : BreadthBenchmark.compare(ours, theirs)) {
+                results.add("breadth-" + (tls ? "tls" : members), row);
+            }
         }
-    }
-
-    private static Sample round(H2Load workload, ServerUnderTest target, int seconds) throws Exception {
-        var sample = workload.run(target, seconds).print(workload.name(), target.name);
-        target.usage().awaitIdle();
-        return sample;
+        results.print(out);
     }
 
     private void compareFairness(

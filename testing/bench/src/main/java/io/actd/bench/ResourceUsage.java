@@ -4,6 +4,7 @@ import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,10 +95,22 @@ final class ResourceUsage {
         return ticks;
     }
 
-    /** The sum of utime and stime. They follow the name, which may contain spaces and parentheses. */
+    /** The CPU time of this process, and of its children that have ended. */
+    static double ownCpuSeconds() throws IOException {
+        return ticks(Files.readString(Path.of("/proc/self/stat")), 4) / TICKS_PER_SECOND;
+    }
+
     private static long ticks(String stat) {
+        return ticks(stat, 2);
+    }
+
+    /**
+     * Adds up the first of utime, stime, cutime and cstime. They follow the name, which may contain spaces and
+     * parentheses.
+     */
+    private static long ticks(String stat, int times) {
         var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+        return Arrays.stream(fields, 11, 11 + times).mapToLong(Long::parseLong).sum();
     }
 
     private Map<Path, Long> compilerTicks() throws IOException {

@@ -54,7 +54,7 @@ final class ServerUnderTest implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofHours(1);
 
     /** {@code testing/bench/run} has built actd, and no launcher may build it again during a measurement. */
-    private static final Map<String, String> ENVIRONMENT = Map.of("ACTD_NO_REBUILD", "1");
+    static final Map<String, String> ENVIRONMENT = Map.of("ACTD_NO_REBUILD", "1");
 
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);

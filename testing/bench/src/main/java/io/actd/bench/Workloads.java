@@ -5,7 +5,6 @@ import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
-import java.util.List;
 
 /** Small requests, with keys of 8 bytes and values of 256 bytes. */
 final class Workloads {
@@ -16,14 +15,6 @@ final class Workloads {
     static final PutRequest HOT_PUT = put(HOT, 0);
     static final RangeRequest HOT_GET =
             RangeRequest.newBuilder().setKey(HOT_PUT.getKey()).build();
-
-    /** The rows of {@code --compare}. */
-    static final List<H2Load> SMALL_REQUESTS = List.of(
-            new H2Load("linearizable Get, 1 000 in flight", HOT_GET, 50, 20),
-            new H2Load("linearizable Get, 1 client", HOT_GET, 1, 1),
-            new H2Load("Put, 1 000 in flight", HOT_PUT, 50, 20),
-            new H2Load("Put, 100 in flight", HOT_PUT, 10, 10),
-            new H2Load("Put, 1 client", HOT_PUT, 1, 1));
 
     private Workloads() {}
 
