@@ -15,6 +15,7 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.health.HealthCheckRequest;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streaming methods, called by grpc-java. */
 class StreamCallsTest {
@@ -96,6 +99,22 @@ class StreamCallsTest {
                 .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(0))
                 .build());
         assertTrue(responses.next().getCanceled());
+        responses.cancel();
+    }
+
+    /** Those requests are decoded on a pool, and the small ones on the event loop. */
+    @ParameterizedTest
+    @ValueSource(strings = {"identity", "gzip"})
+    void largeAndCompressedRequestsOnOneStream_keepTheirOrder(String encoding) throws Exception { // spec W-2, LM-2
+        var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+        var call = server.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withCompression(encoding));
+        var requests = ClientCalls.asyncBidiStreamingCall(call, responses);
+        for (int id = 1; id <= 20; id++) {
+            var request = create("w".repeat(id % 3 == 0 ? 100_000 : 10)).toBuilder();
+            request.getCreateRequestBuilder().setWatchId(id);
+            requests.onNext(request.build());
+        }
+        for (int id = 1; id <= 20; id++) assertEquals(id, responses.next().getWatchId());
         responses.cancel();
     }
 

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ReadTask;
+import io.actd.actors.dispatch.EventLoop;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.protocol.EtcdError;
@@ -83,6 +85,39 @@ class ClusterTest {
                 mayFinish.complete(null);
             }
         }
+    }
+
+    @Test
+    void readOnItsEventLoop_runsAtOnceOnlyIfTheMemberIsTheOnlyVoter() {
+        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(3))) {
+            var leader = cluster.leader();
+            for (var other : cluster.without(leader)) {
+                assertFalse(runsReadAtOnce(leader));
+                ok(leader.change(new MemberChange.Remove(other.id)));
+            }
+            TestCluster.await("a read needs no other thread", () -> runsReadAtOnce(leader));
+        }
+    }
+
+    private static boolean runsReadAtOnce(TestMember member) {
+        var reader = new CompletableFuture<Thread>();
+        member.api().linearizableRead(new ReadTask() {
+            @Override
+            public void run() {
+                reader.complete(Thread.currentThread());
+            }
+
+            @Override
+            public void reject(EtcdError error) {
+                reader.completeExceptionally(new AssertionError(error));
+            }
+
+            @Override
+            public EventLoop eventLoop() {
+                return new EventLoop(Runnable::run, () -> true);
+            }
+        });
+        return awaitResult(reader) == Thread.currentThread();
     }
 
     private static <T extends ReadTask> WeakReference<T> submit(MemberApi api, T read) {
