@@ -53,7 +53,10 @@ public enum Feature {
      * A standby that is seeded again records its first incarnation in {@code disk.json}, and tells its peers (ADR 8).
      * An earlier release takes that file for corrupt.
      */
-    INCARNATION_ORIGIN(21, "0.7.0");
+    INCARNATION_ORIGIN(21, "0.7.0"),
+
+    /** A snapshot for a follower has compressed values as the sender's store has them. */
+    COMPRESSED_SNAPSHOTS(22, "0.7.0");
 
     private final int level;
     private final String since;

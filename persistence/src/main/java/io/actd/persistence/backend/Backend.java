@@ -54,6 +54,14 @@ public interface Backend extends AutoCloseable {
     }
 
     /**
+     * Like {@link #prepare(WriteBatch, byte[], ByteBuffer)}, for an intact value from another store. A backend that
+     * compresses stores the block as it is.
+     */
+    default void prepare(WriteBatch batch, byte[] key, CompressedValue value) {
+        prepare(batch, key, value.decompress());
+    }
+
+    /**
      * Writes new records of bucket {@code key} ahead of the batch to which they belong. {@link #get} and {@link #scan}
      * see them immediately. They appear in {@link #view views}, and survive a restart, only after the next
      * {@link #write} of a record with a greater key.
@@ -211,6 +219,14 @@ public interface Backend extends AutoCloseable {
         /** Like {@link #value}, but the bytes are valid only until the cursor moves, so they need not be copied. */
         default ByteBuffer valueBuffer() {
             return ByteBuffer.wrap(value());
+        }
+
+        /**
+         * Returns the value as it is stored, or null unless it is compressed and intact. The block is valid only until
+         * the cursor moves.
+         */
+        default @Nullable CompressedValue compressedValue() {
+            return null;
         }
 
         /** Returns the {@link Checksum#digest} of the value. A backend that stores it does not read the value. */

@@ -3,7 +3,9 @@ package io.actd.statemachine.snapshot;
 import com.google.common.primitives.Longs;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.CompressedValue;
 import io.actd.persistence.environment.Disk;
+import io.actd.protocol.Feature;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.ConsistentIndex;
 import io.actd.statemachine.StateView;
@@ -36,6 +38,9 @@ public final class SnapshotEncoder implements AutoCloseable {
     /** Takes the place of the bucket in a record whose value is the next part of the file of the index checkpoint. */
     static final byte CHECKPOINT = -2;
 
+    /** Takes the place of the bucket in the record of a revision whose value is a {@link CompressedValue}. */
+    static final byte COMPRESSED = -3;
+
     /**
      * A chunk ends early once its digests stand for this many chunks, so that each chunk is verified in a short time.
      */
@@ -62,6 +67,7 @@ public final class SnapshotEncoder implements AutoCloseable {
     private long checkpointBytes;
 
     private long checkpointOffset;
+    private boolean keepsCompression;
     private int nextBucket;
     private Backend.@Nullable Cursor records;
     private long recordCount;
@@ -91,6 +97,7 @@ public final class SnapshotEncoder implements AutoCloseable {
             var encoder = new SnapshotEncoder(view, incarnationId, chunkBytes);
             encoder.checkpoint = file;
             encoder.checkpointBytes = bytes;
+            if (state.members().allows(Feature.COMPRESSED_SNAPSHOTS)) encoder.keepCompression();
             return encoder;
         } catch (Throwable e) {
             closeQuietly(file);
@@ -107,6 +114,11 @@ public final class SnapshotEncoder implements AutoCloseable {
     /** Returns the size of the keys and values that were read from the store so far, in bytes. */
     public long recordBytes() {
         return recordBytes;
+    }
+
+    /** From now on, does not decompress values. Members of 0.6.0 cannot receive such a snapshot. */
+    void keepCompression() {
+        keepsCompression = true;
     }
 
     /** From now on, encodes the revisions up to this {@link SnapshotRestorer#resumeAfter key} without their values. */
@@ -163,6 +175,12 @@ public final class SnapshotEncoder implements AutoCloseable {
             long digest = record.digest();
             recordBytes += key.length + (digest >>> Integer.SIZE);
             encodeRecord(DIGEST, key, ByteBuffer.wrap(Longs.toByteArray(digest)));
+            return;
+        }
+        var compressed = keepsCompression && bucket == Bucket.KEY ? record.compressedValue() : null;
+        if (compressed != null) {
+            recordBytes += (long) key.length + compressed.length();
+            encodeRecord(COMPRESSED, key, compressed.header(), compressed.block());
         } else {
             var value = record.valueBuffer();
             recordBytes += (long) key.length + value.remaining();
@@ -170,11 +188,15 @@ public final class SnapshotEncoder implements AutoCloseable {
         }
     }
 
-    private void encodeRecord(byte type, byte[] key, ByteBuffer value) {
+    private void encodeRecord(byte type, byte[] key, ByteBuffer... valueParts) {
+        int valueBytes = 0;
+        for (var part : valueParts) valueBytes += part.remaining();
         var head = ByteBuffer.allocate(RECORD_HEADER_BYTES + key.length);
-        head.put(type).putInt(key.length).putInt(value.remaining()).put(key);
+        head.put(type).putInt(key.length).putInt(valueBytes).put(key);
         fragments.add(head.flip());
-        if (value.hasRemaining()) fragments.add(value);
+        for (var part : valueParts) {
+            if (part.hasRemaining()) fragments.add(part);
+        }
         recordCount++;
     }
 

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.CompressedValue;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Disk;
@@ -111,6 +112,10 @@ public final class SnapshotRestorer implements AutoCloseable {
         var bucket = Bucket.ofNumber(type);
         if (bucket != null) {
             put(bucket, key, value);
+        } else if (type == SnapshotEncoder.COMPRESSED) {
+            var compressed = CompressedValue.decode(value);
+            if (compressed == null) throw new CorruptSnapshotException("malformed compressed value");
+            put(key, compressed);
         } else if (type == SnapshotEncoder.DIGEST) {
             compare(key, RecordCodec.copyOf(value));
         } else if (type == SnapshotEncoder.CHECKPOINT) {
@@ -122,20 +127,39 @@ public final class SnapshotRestorer implements AutoCloseable {
     }
 
     private void put(Bucket bucket, byte[] key, ByteBuffer value) {
-        if (bucket == Bucket.KEY && kept != null && Arrays.compareUnsigned(key, resumeAfter) <= 0) {
+        if (bucket == Bucket.KEY && isKept(key)) {
             compare(key, digest(RecordCodec.copyOf(value)));
             return;
         }
         // The backend must not take the deletions for a part of the compaction that bucket meta records.
         if (bucket != Bucket.KEY && !deletions.isEmpty()) write();
-        batchBytes += (long) key.length + value.remaining();
-        recordBytes += (long) key.length + value.remaining();
+        count(key, value.remaining());
         if (bucket == Bucket.KEY) {
             backend.prepare(batch, key, value);
             skipKeptTo(key);
         } else {
             (ConsistentIndex.isIndex(bucket, key) ? completion : batch).put(bucket, key, RecordCodec.copyOf(value));
         }
+    }
+
+    private void put(byte[] key, CompressedValue value) {
+        if (isKept(key)) {
+            compare(key, Longs.toByteArray(Checksum.digest(value.length(), value.crc())));
+            return;
+        }
+        count(key, value.length());
+        backend.prepare(batch, key, value);
+        skipKeptTo(key);
+    }
+
+    /** Returns whether an earlier transfer must have left this revision. */
+    private boolean isKept(byte[] key) {
+        return kept != null && Arrays.compareUnsigned(key, resumeAfter) <= 0;
+    }
+
+    private void count(byte[] key, int valueBytes) {
+        batchBytes += (long) key.length + valueBytes;
+        recordBytes += (long) key.length + valueBytes;
     }
 
     /** The load verifies the file, and that it matches the store. */

@@ -6,6 +6,7 @@ import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BlobPointer;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.CompressedValue;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.RecordBlock;
 import io.actd.persistence.backend.StoreDamage;
@@ -221,6 +222,11 @@ public final class BlobBackend implements Backend {
         }
     }
 
+    @Override
+    public void prepare(WriteBatch batch, byte[] key, CompressedValue value) {
+        exclusively(() -> batch.mutations().add(new WriteBatch.Mutation(Bucket.KEY, key, writer.append(value), true)));
+    }
+
     void store(WriteBatch stored, boolean sync) {
         database.write(stored, sync);
         pointers.update(stored);
@@ -342,6 +348,13 @@ public final class BlobBackend implements Backend {
             var pointer = BlobPointer.decode(pointers.value());
             var buffered = pointer == null ? null : reader.readAhead(pointer);
             return buffered != null ? buffered : ByteBuffer.wrap(value());
+        }
+
+        @Override
+        public @Nullable CompressedValue compressedValue() {
+            var pointer = BlobPointer.decode(pointers.value());
+            var stored = pointer != null && pointer.isCompressed() ? reader.readStored(pointer) : null;
+            return stored == null ? null : stored.compressed();
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BlobPointer;
 import io.actd.persistence.backend.Checksum;
+import io.actd.persistence.backend.CompressedValue;
 import io.actd.persistence.backend.Compressor;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.backend.RecordCodec;
@@ -367,10 +368,21 @@ final class BlobFiles implements AutoCloseable {
         byte[] append(ByteBuffer value) {
             int crc = Checksum.of(value);
             var block = compresses ? compressor.compress(value) : null;
-            if (block == null || block.remaining() + StoredValue.TRAILER_BYTES >= value.remaining()) {
-                return append(value.remaining(), crc, value);
-            }
-            return append(value.remaining(), crc, block, StoredValue.trailer(block, crc));
+            return block != null && isWorthStoring(block, value.remaining())
+                    ? append(value.remaining(), crc, block, StoredValue.trailer(block, crc))
+                    : append(value.remaining(), crc, value);
+        }
+
+        /** Like {@link #append(ByteBuffer)}, for an intact value from another store. */
+        byte[] append(CompressedValue value) {
+            var block = value.block();
+            return compresses && isWorthStoring(block, value.length())
+                    ? append(value.length(), value.crc(), block, StoredValue.trailer(block, value.crc()))
+                    : append(value.decompress());
+        }
+
+        private static boolean isWorthStoring(ByteBuffer block, int valueBytes) {
+            return block.remaining() + StoredValue.TRAILER_BYTES < valueBytes;
         }
 
         /** Like {@link #append(ByteBuffer)}, for an intact value from another file. A compressed one stays as it is. */

@@ -2,7 +2,7 @@ package io.actd.persistence.backend.blob;
 
 import io.actd.persistence.backend.BlobPointer;
 import io.actd.persistence.backend.Checksum;
-import io.actd.persistence.backend.Compressor;
+import io.actd.persistence.backend.CompressedValue;
 import io.actd.persistence.backend.RecordCodec;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +47,12 @@ record StoredValue(BlobPointer pointer, ByteBuffer bytes) {
 
     /** Fills a buffer of the length of a compressed value, and leaves its position. Returns false for damage. */
     boolean decompressTo(ByteBuffer target) {
-        return isIntact() && decompress(body(), target);
+        return isIntact() && compressed().decompressTo(target);
     }
 
-    private boolean decompress(ByteBuffer block, ByteBuffer target) {
-        return Compressor.decompress(block, target) && Checksum.of(target) == pointer.crc();
+    /** Returns a compressed value without its trailer. */
+    CompressedValue compressed() {
+        return new CompressedValue(pointer.length(), pointer.crc(), body());
     }
 
     /** Returns the value that results if the inversion of one bit explains the wrong checksum, and otherwise null. */
@@ -64,6 +65,7 @@ record StoredValue(BlobPointer pointer, ByteBuffer bytes) {
         if (!isInTrailer) body[(int) (bit / Byte.SIZE)] ^= (byte) (1 << (bit % Byte.SIZE));
         if (!pointer.isCompressed()) return body;
         var value = new byte[pointer.length()];
-        return decompress(ByteBuffer.wrap(body), ByteBuffer.wrap(value)) ? value : null;
+        var repaired = new CompressedValue(pointer.length(), pointer.crc(), ByteBuffer.wrap(body));
+        return repaired.decompressTo(ByteBuffer.wrap(value)) ? value : null;
     }
 }

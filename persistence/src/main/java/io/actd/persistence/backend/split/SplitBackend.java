@@ -4,6 +4,7 @@ import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Backend.BlobUsage;
 import io.actd.persistence.backend.Backend.CheckpointTarget;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.CompressedValue;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.RecordBlock;
 import io.actd.persistence.backend.RecordCodec;
@@ -267,6 +268,11 @@ public final class SplitBackend implements Backend {
 
     @Override
     public void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        revisions.prepare(batch, key, value);
+    }
+
+    @Override
+    public void prepare(WriteBatch batch, byte[] key, CompressedValue value) {
         revisions.prepare(batch, key, value);
     }
 

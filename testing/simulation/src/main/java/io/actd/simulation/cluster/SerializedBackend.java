@@ -2,6 +2,7 @@ package io.actd.simulation.cluster;
 
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.CompressedValue;
 import io.actd.persistence.backend.RecordBlock;
 import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.backend.WriteBatch;
@@ -37,6 +38,11 @@ final class SerializedBackend implements Backend {
     /** Only the receiver of a snapshot calls this, and nobody else has its store. */
     @Override
     public void prepare(WriteBatch batch, byte[] key, ByteBuffer value) {
+        store.prepare(batch, key, value);
+    }
+
+    @Override
+    public void prepare(WriteBatch batch, byte[] key, CompressedValue value) {
         store.prepare(batch, key, value);
     }
 
