@@ -30,9 +30,13 @@ run() {
     [ ! -t 2 ] || terminal=-Dactd.terminal=true
     [ ! -t 1 ] || terminal="$terminal -Dactd.screen=true"
 
-    # Short commands exit before C2 would pay off.
+    # Short commands exit before C2 would pay off. Those that read a whole store compile less than by default (ADR 31).
     jit=-XX:TieredStopAtLevel=1
-    case " $* " in *" snapshot "* | *" backup "* | *" import "* | *" export "* | *" salvage "* | *" --backup"*) jit= ;; esac
+    case " $* " in
+    *" snapshot "* | *" backup "* | *" import "* | *" export "* | *" salvage "* | *" --backup"*)
+        jit='-XX:CompileThresholdScaling=5 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9'
+        ;;
+    esac
 
     # Restoring a backup needs as much heap as a member. On a large host, the AOT cache still needs compressed references.
     heap="-XX:+UseSerialGC -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops"
