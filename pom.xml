@@ -56,13 +56,13 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>21</maven.compiler.release>
-    <maven.compiler.testRelease>21</maven.compiler.testRelease>
+    <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <client.java.release>17</client.java.release>
     <!-- for the libraries that applications use -->
-    <jdk.toolchain.version>[21,)</jdk.toolchain.version>
 
     <scala.binary.version>2.13</scala.binary.version>
+    <!-- Pekko, gRPC and OpenTelemetry have the newest versions for which all of their modules that actd needs are available. -->
     <pekko.version>1.7.0</pekko.version>
     <pekko.http.version>1.3.0</pekko.http.version>
     <!-- all modules need one version, also pekko-http-spray-json -->
@@ -73,14 +73,14 @@
     <protobuf.version>3.25.9</protobuf.version>
     <!-- pekko-grpc and grpc-java are built for 3 -->
     <leveldbjni.version>1.8</leveldbjni.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <lz4.version>1.17.1</lz4.version>
     <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <caffeine.version>3.3.1</caffeine.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <aws.sdk.version>2.59.7</aws.sdk.version>
-    <java.diff.utils.version>4.16</java.diff.utils.version>
+    <aws.sdk.version>2.61.10</aws.sdk.version>
+    <java.diff.utils.version>4.18</java.diff.utils.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -99,14 +99,13 @@
     <jazzer.version>0.30.0</jazzer.version>
     <grpc.java.version>1.86.0</grpc.java.version>
     <netty.version>4.2.22.Final</netty.version>
-    <swagger.version>2.1.22</swagger.version>
+    <swagger.version>2.1.49</swagger.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
 
-    <errorprone.version>2.45.0</errorprone.version>
-    <nullaway.version>0.12.12</nullaway.version>
-    <surefire.version>3.5.4</surefire.version>
-    <!-- later ones ask for Maven 3.9 -->
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <surefire.version>3.7.0</surefire.version>
     <!-- true in the modules that are not published. -->
     <maven.deploy.skip>false</maven.deploy.skip>
     <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
@@ -116,11 +115,6 @@
     <aot.skip>true</aot.skip>
     <!-- The tests with these tags are left out. The profiles slow and nightly add them. See docs/design/testing.md. -->
     <excluded.tags>slow,nightly</excluded.tags>
-    <!-- The directory of a JDK 21, the oldest that actd supports. If it is given, some tests and members run on it. -->
-    <actd.jdk21/>
-    <jdk21.java/>
-    <!-- The program java that runs the tests of a module. If it is empty, they run on the JDK that has compiled them. -->
-    <test.java/>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
     <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
     <!-- JVMs of tests spend much of their time on touching new memory. -->
@@ -131,7 +125,7 @@
       -Dpekko.actor.testkit.typed.system-shutdown-default=30s
       -Dpekko.logger-startup-timeout=60s</testkit.timeouts>
     <!-- How many JVMs run tests at a time. A module whose tests without a tag take only seconds chooses small.module.forks. -->
-    <test.forks>1</test.forks>
+    <test.forks>2</test.forks>
     <module.forks>${test.forks}</module.forks>
     <small.module.forks>1</small.module.forks>
     <!-- After this time, a JVM that runs tests counts as hanging and dumps its threads. Surefire fails to end it, so it ends itself. -->
@@ -141,12 +135,12 @@
     <test.size.args/>
     <test.module.args/>
     <!-- All options of a JVM that runs tests, for Surefire and Failsafe. A module overrides the parts. -->
-    <test.args>-ea -Dexcluded.tags=${excluded.tags} "-Dactd.jdk21=${actd.jdk21}" -XX:SelfDestructTimer=${test.kill.minutes}
+    <test.args>-ea -Dexcluded.tags=${excluded.tags} -XX:SelfDestructTimer=${test.kill.minutes}
       ${test.jvm.args} ${test.jit.args} ${test.gc.args} ${test.size.args} ${test.module.args}</test.args>
     <!-- false in ./check, whose Maven has the options that Error Prone needs: one javac for all modules takes half the time. -->
     <javac.fork>true</javac.fork>
     <errorprone.args/>
-    <!-- Tests run on a small shared machine. JDK 24+ warns about Pekko's Unsafe and leveldbjni's native calls, and may
+    <!-- Tests run on a small shared machine. The JDK warns about Pekko's Unsafe and leveldbjni's native calls, and may
          starve actors (JDK-8321335) unless the pool decides by its JDK, as it does in a member. -->
     <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g
       -XX:+IgnoreUnrecognizedVMOptions ${test.startup.args} ${testkit.timeouts}
@@ -589,7 +583,7 @@
           <!-- mvn -N versions:display-property-updates lists newer dependencies. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>versions-maven-plugin</artifactId>
-          <version>2.18.0</version>
+          <version>2.26.1</version>
           <configuration>
             <ruleSet>
               <ignoreVersions>
@@ -609,12 +603,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <executions>
             <!-- A module binds this execution to a phase if the tests of other modules use its fixtures. -->
             <execution>
@@ -641,17 +635,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
           <executions>
             <!-- A module binds this execution to a phase if a launcher in bin/ runs the jars in its directory ${dist}. -->
             <execution>
@@ -690,17 +684,17 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.1</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
-          <version>3.11.3</version>
+          <version>3.12.0</version>
           <configuration>
             <quiet>true</quiet>
           </configuration>
@@ -708,12 +702,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>org.apache.pekko</groupId>
@@ -725,7 +719,6 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <jvm>${test.java}</jvm>
             <argLine>${test.args}</argLine>
             <environmentVariables>
               <ACTD_NO_REBUILD>1</ACTD_NO_REBUILD>
@@ -745,13 +738,14 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.0.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
                 <include>src/*/java/**/*.java</include>
               </includes>
               <palantirJavaFormat>
+                <!-- The version defines the style: a later one wraps many lines differently. -->
                 <version>2.81.0</version>
                 <formatJavadoc>true</formatJavadoc>
               </palantirJavaFormat>
@@ -825,7 +819,7 @@
             <dependency>
               <groupId>com.puppycrawl.tools</groupId>
               <artifactId>checkstyle</artifactId>
-              <version>12.3.1</version>
+              <version>14.6.0</version>
             </dependency>
           </dependencies>
         </plugin>
@@ -834,15 +828,23 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
         <executions>
           <execution>
             <goals>
-              <goal>select-jdk-toolchain</goal>
+              <goal>enforce</goal>
             </goals>
             <configuration>
-              <version>${jdk.toolchain.version}</version>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
             </configuration>
           </execution>
         </executions>
@@ -850,7 +852,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -865,7 +867,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <jvm>${test.java}</jvm>
           <argLine>${test.args}</argLine>
           <environmentVariables>
             <ACTD_NO_REBUILD>1</ACTD_NO_REBUILD>
@@ -933,7 +934,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-deploy-plugin</artifactId>
-            <version>3.1.4</version>
+            <version>3.2.0</version>
             <configuration>
               <altDeploymentRepository>staging::file://${staging.directory}</altDeploymentRepository>
             </configuration>
@@ -978,16 +979,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- With several forks, Surefire loads the test classes in Maven's own JVM, which a JDK 17 cannot do. -->
-    <profile>
-      <id>forks</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <test.forks>2</test.forks>
-      </properties>
-    </profile>
     <!-- Also runs the tests tagged slow. -->
     <profile>
       <id>slow</id>
@@ -1009,28 +1000,18 @@
         <test.size.args>-Dactd.fullSize=true</test.size.args>
       </properties>
     </profile>
-    <profile>
-      <id>jdk21</id>
-      <activation>
-        <property>
-          <name>actd.jdk21</name>
-        </property>
-      </activation>
-      <properties>
-        <jdk21.java>${actd.jdk21}/bin/java</jdk21.java>
-      </properties>
-    </profile>
     <!-- Error Prone and NullAway as errors. ./check turns this profile on. -->
     <profile>
       <id>quality</id>
       <properties>
         <errorprone.generated>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</errorprone.generated>
-        <errorprone.off>${off.javadoc} ${off.style} ${off.time} ${off.concurrency} ${off.apis}</errorprone.off>
-        <off.javadoc>-Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF</off.javadoc>
-        <off.style>-Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InlineMeSuggester:OFF</off.style>
+        <errorprone.off>${off.javadoc} ${off.style} ${off.time} ${off.concurrency} ${off.apis} ${off.idioms}</errorprone.off>
+        <off.javadoc>-Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:NotJavadoc:OFF</off.javadoc>
+        <off.style>-Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InlineMeSuggester:OFF -Xep:UnnamedVariable:OFF -Xep:RefactorSwitch:OFF</off.style>
         <off.time>-Xep:JavaDurationGetSecondsToToSeconds:OFF -Xep:JavaUtilDate:OFF</off.time>
         <off.concurrency>-Xep:FutureReturnValueIgnored:OFF -Xep:Immutable:OFF</off.concurrency>
-        <off.apis>-Xep:StringSplitter:OFF -Xep:AddressSelection:OFF</off.apis>
+        <off.apis>-Xep:StringSplitter:OFF -Xep:AddressSelection:OFF -Xep:ListRemoveAmbiguous:OFF</off.apis>
+        <off.idioms>-Xep:BoxingComparator:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:ExposedPrivateType:OFF</off.idioms>
         <nullaway.args>-Xep:NullAway:ERROR ${nullaway.mode} ${nullaway.fields}</nullaway.args>
         <nullaway.mode>-XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false</nullaway.mode>
         <nullaway.fields>-XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</nullaway.fields>

@@ -123,7 +123,6 @@
             <configuration>
               <outputDirectory>${dist}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <silent>true</silent>
             </configuration>
           </execution>
         </executions>

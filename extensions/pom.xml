@@ -11,10 +11,6 @@
   <name>actd extensions</name>
   <description>The features that etcd does not have, each in a package of its own</description>
 
-  <properties>
-    <test.java>${jdk21.java}</test.java>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>
@@ -75,7 +71,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>diff</artifactId>
-      <version>5.1.0</version>
+      <version>8.0.4</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

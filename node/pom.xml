@@ -14,7 +14,6 @@
   <properties>
     <!-- What bin/actd runs: jars in lib/, and the AOT cache that makes it start fast. -->
     <dist>${project.build.directory}/actd</dist>
-    <test.java>${jdk21.java}</test.java>
   </properties>
 
   <dependencies>
@@ -231,7 +230,6 @@
             <configuration>
               <outputDirectory>${dist}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <silent>true</silent>
             </configuration>
           </execution>
           <!-- Otherwise every start unpacks the storage engine, LZ4 and, under systemd, the epoll transport into the temporary directory, which may be read-only. -->

@@ -11,10 +11,6 @@
   <name>actd persistence</name>
   <description>Bytes on disk: the WAL, the storage engines, the MVCC store and the bbolt format</description>
 
-  <properties>
-    <test.java>${jdk21.java}</test.java>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.actd</groupId>

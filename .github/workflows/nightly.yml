@@ -11,19 +11,18 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       # The fault tests mount loop devices and create network namespaces.
       options: --init --privileged
       volumes: ["/dev:/dev"]
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false, fetch-depth: 0} # the upgrade tests build the previous release
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 25}
+      - uses: ./.github/actions/toolchain
       - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
-      - name: Install Maven, and JDK 17 for the tests of the client libraries
-        run: apt-get update && apt-get install -y --no-install-recommends maven openjdk-17-jdk-headless procps python3
+      - name: Install JDK 17 for the tests of the client libraries
+        run: apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless procps
       - name: Build the release
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -44,8 +43,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 25}
+      - uses: ./.github/actions/toolchain
       - uses: azure/setup-helm@v4
         with: {version: v4.2.0}
       - name: Allow the user namespace in which the build creates the image's AOT caches

@@ -12,8 +12,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 25}
+      - uses: ./.github/actions/toolchain
       - name: Check the version, and fill in the address of the repository
         run: |
           grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml

@@ -59,7 +59,7 @@
         <!-- The published POM has no parent, which would impose its versions of Pekko, Netty and other libraries on an application. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.0</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <id>flatten</id>

@@ -15,6 +15,8 @@
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
     <doclint>all,-missing</doclint>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
+    <!-- Members run until their JVM has run all its tests, and these tests check that nothing is left of them. So each class gets a JVM. -->
+    <reuseForks>false</reuseForks>
   </properties>
   <dependencies>
     <dependency>
@@ -119,17 +121,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <!-- Members run until their JVM has run all its tests, and these tests check that nothing is left of them. So each class gets
-         a JVM. Maven on JDK 17 cannot do that. It runs the classes in alphabetical order, in which EmptyStoreIT is early enough. -->
-    <profile>
-      <id>forks</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <reuseForks>false</reuseForks>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -1,5 +1,5 @@
 module generator
 
-go 1.24
+go 1.27
 
-require google.golang.org/protobuf v1.36.12-0.20260120151049-f2248ac996af
+require google.golang.org/protobuf v1.36.12

@@ -8,7 +8,7 @@ run() {
     dist=$home/lib/tools native=$home/lib/actd/native scripts=$home/lib/scripts # in a release
     [ -d "$dist" ] || dist=$home/cli/target/tools native=$home/node/target/actd/native scripts=$home/node/src/main/scripts
     . "$scripts/find-jdk.sh"
-    [ -n "$jdk" ] || { echo "$tool: Java 21 or newer is required; install it or set ACTD_JAVA_HOME" >&2; exit 1; }
+    [ -n "$jdk" ] || { echo "$tool: Java 25 or newer is required; install it or set ACTD_JAVA_HOME" >&2; exit 1; }
     if [ -r "$scripts/build.sh" ]; then
         . "$scripts/build.sh"
         ensure_built "$tool" "$dist" || exit
@@ -19,13 +19,11 @@ run() {
     for jar in $(shared_jars "$dist"); do jars=$jars:$dist/lib/$jar; done
     cache=
     if aot_cache_is_valid "$dist"; then
-        if [ -r "$dist/$tool.aot" ]; then cache=-XX:AOTCache=$dist/$tool.aot
-        elif [ -r "$dist/$tool.jsa" ]; then cache=-XX:SharedArchiveFile=$dist/$tool.jsa; fi
+        [ ! -r "$dist/$tool.aot" ] || cache=-XX:AOTCache=$dist/$tool.aot
     elif [ -r "$scripts/build.sh" ]; then
         train_tools "$tool" "$dist"
     fi
-    quiet=-Xlog:disable
-    [ "$jdk_feature" -lt 24 ] || quiet="$quiet --sun-misc-unsafe-memory-access=allow"
+    quiet='-Xlog:disable --sun-misc-unsafe-memory-access=allow'
     terminal=
     [ ! -t 2 ] || terminal=-Dactd.terminal=true
     [ ! -t 1 ] || terminal="$terminal -Dactd.screen=true"

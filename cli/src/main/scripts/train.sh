@@ -7,7 +7,7 @@ for name in $(env | LC_ALL=C sed -n 's/^\(ETCD[A-Z0-9_]*\)=.*/\1/p'); do unset "
 home=${2-$(CDPATH= cd -- "$(dirname -- "$0")/../../../.." && pwd -P)}
 scripts=$home/lib/scripts # in a release
 [ -d "$scripts" ] || scripts=$home/node/src/main/scripts
-rm -f "$dist"/*.aot "$dist"/*.jsa "$dist/aot-inputs"
+rm -f "$dist"/*.aot "$dist/aot-inputs"
 
 . "$scripts/find-jdk.sh"
 [ -n "$jdk" ] || exit 0
@@ -21,11 +21,8 @@ aot_inputs "$dist" >"$work/inputs"
 train() {
     tool=$1
     shift
-    if [ "$jdk_feature" -ge 25 ]; then option=-XX:AOTCacheOutput=$work/$tool.aot; else option=-XX:ArchiveClassesAtExit=$work/$tool.jsa; fi
-    ACTD_JAVA_OPTS="$option ${ACTD_JAVA_OPTS-}" "$home/bin/$tool" "$@" >/dev/null 2>&1
-    for cache in "$work/$tool".???; do
-        [ ! -s "$cache" ] || mv "$cache" "$dist/"
-    done
+    ACTD_JAVA_OPTS="-XX:AOTCacheOutput=$work/$tool.aot ${ACTD_JAVA_OPTS-}" "$home/bin/$tool" "$@" >/dev/null 2>&1
+    [ ! -s "$work/$tool.aot" ] || mv "$work/$tool.aot" "$dist/"
 }
 
 port=$((20000 + $$ % 12000))
@@ -43,7 +40,7 @@ if "$home/bin/actdctl" --dial-timeout 2m member list 2>/dev/null | grep -q " $na
     train actdutl snapshot restore "$work/example.db" --data-dir "$work/restored"
 fi
 for tool in actdctl actdutl; do
-    [ -s "$dist/$tool.aot" ] || [ -s "$dist/$tool.jsa" ] || echo "$tool: starting without an AOT cache: the training run failed" >&2
+    [ -s "$dist/$tool.aot" ] || echo "$tool: starting without an AOT cache: the training run failed" >&2
 done
 # Also after a failure, so that a checkout does not train at every command. The copy keeps the time at which the jars were listed.
 cp -p "$work/inputs" "$dist/aot-inputs"

@@ -1,6 +1,6 @@
 # Finds the JDK that runs actd, selects its locale, and checks AOT caches against it. Sourced by the launchers and the training scripts.
 # Sets jdk (its directory, empty if there is none), jdk_feature (for example 25) and os (for example Linux or Darwin).
-# It uses the first that is version 21 or newer of: ACTD_JAVA_HOME, JAVA_HOME, the newest that the system, Homebrew or SDKMAN has
+# It uses the first that is version 25 or newer of: ACTD_JAVA_HOME, JAVA_HOME, the newest that the system, Homebrew or SDKMAN has
 # installed, java on the PATH.
 os=$(uname -s)
 
@@ -8,14 +8,14 @@ os=$(uname -s)
 # (locale then prints errors), it supports only ASCII. On macOS it always uses UTF-8.
 [ "$os" = Darwin ] || [ "$(locale charmap 2>&1)" = UTF-8 ] || export LC_ALL=C.UTF-8
 
-# Selects the JDK in directory $1 if it is version 21 or newer, and newer than the one selected so far.
+# Selects the JDK in directory $1 if it is version 25 or newer, and newer than the one selected so far.
 consider_jdk() {
     [ -n "$1" ] && [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 0
     feature=0
     while IFS='="' read -r key _ value _; do
         case $key in JAVA_VERSION) feature=${value%%[!0-9]*} ;; esac
     done <"$1/release"
-    [ "${feature:-0}" -ge 21 ] && [ "$feature" -gt "$jdk_feature" ] || return 0
+    [ "${feature:-0}" -ge 25 ] && [ "$feature" -gt "$jdk_feature" ] || return 0
     jdk=$1 jdk_feature=$feature
 }
 

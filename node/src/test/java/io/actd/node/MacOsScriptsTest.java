@@ -93,8 +93,8 @@ class MacOsScriptsTest {
 
     @Test
     void onlyVersionManagerHasRecentJdk_itIsAsked() throws Exception {
-        jdk("jdk", 17);
-        jdk("managed", 21);
+        jdk("jdk", 24);
+        jdk("managed", 25);
         program("programs/java", "echo \"    java.home = $HOME/managed\" >&2");
         assertEquals(checkout.resolve("managed").toString(), selectedJdk());
     }

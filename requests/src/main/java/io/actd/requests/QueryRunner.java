@@ -47,6 +47,7 @@ record QueryRunner(Query query, Call call, CallSteps steps) {
      *
      * @param memory the working memory, or the memory for which an earlier attempt has waited; null if there is neither
      */
+    @SuppressWarnings("ReferenceEquality")
     private void evaluate(@Nullable ReplyMemory memory) {
         long startNanos = call.nanoTime();
         var permissions = call.permissions();

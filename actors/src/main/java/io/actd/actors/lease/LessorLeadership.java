@@ -130,6 +130,7 @@ final class LessorLeadership {
     }
 
     /** Records the result of {@link #confirm}. Returns false, and ignores it, if it belongs to an earlier attempt. */
+    @SuppressWarnings("ReferenceEquality")
     boolean complete(Lessor.LeadershipChecked result) {
         if (result.attempt() != attempt) return false;
         attempt = null;

@@ -256,6 +256,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
      * Cancels the watches that have lost their permission. A change of users is visible before any later revision is,
      * so no event of such a revision gets past this check, whether it is live or from the history.
      */
+    @SuppressWarnings("ReferenceEquality")
     private void cancelDenied() {
         var version = sink.authVersion();
         if (version == authVersion) return;

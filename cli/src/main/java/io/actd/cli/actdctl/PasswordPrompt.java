@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 final class PasswordPrompt {
     private PasswordPrompt() {}
 
-    @SuppressWarnings("SystemConsoleNull") // in Java 21 it is null without a terminal
+    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal
     static String read(String prompt) {
         var console = System.console();
         if (console == null) return readLine();

@@ -42,6 +42,7 @@ public final class CompletionCommand extends LocalCommand {
         return script.toString();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static void fish(StringBuilder script, CommandSpec root, CommandSpec command, String condition) {
         var begin = "complete -c " + root.name() + " -n '" + condition + "'";
         for (var option : command.options()) {

@@ -39,7 +39,7 @@ final class ActdExtension
     private static void start(ExtensionContext context) {
         if (!ServerLauncher.IS_JVM_SUPPORTED) {
             throw new ExtensionConfigurationException(
-                    "@ActdTest runs members with the JDK of the tests, and they require Java 21 or newer, but this is Java "
+                    "@ActdTest runs members with the JDK of the tests, and they require Java 25 or newer, but this is Java "
                             + Runtime.version().feature()
                             + ". Run the tests on a newer JDK (Maven: -Djvm=JDK/bin/java);"
                             + " they can still be compiled for Java 17.");

@@ -56,11 +56,11 @@ final class ActdProcess extends ServerProcess {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
                 "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 // A killed JVM does not delete the native libraries that it has unpacked.
                 "-Djava.io.tmpdir="
                         + Path.of(requireNonNull(flags.get("data-dir"))).getParent(),
                 "-Dactd.log=" + System.getProperty("actd.log", "INFO")));
-        if (Runtime.version().feature() >= 24) command.add("--sun-misc-unsafe-memory-access=allow");
         command.addAll(List.of("-cp", classPath, "io.actd.junit5.server.ServerMain", String.valueOf(controlPort)));
         return command;
     }

@@ -30,7 +30,7 @@ final class ServerLauncher implements AutoCloseable {
     private static final String BUNDLE = "/META-INF/actd-server/";
 
     /** This module also loads in Java 17, so that it can explain itself and does not break other tests. */
-    static final boolean IS_JVM_SUPPORTED = Runtime.version().feature() >= 21;
+    static final boolean IS_JVM_SUPPORTED = Runtime.version().feature() >= 25;
 
     private final List<JarFile> cachedJars = new ArrayList<>();
     private final URLClassLoader classes;

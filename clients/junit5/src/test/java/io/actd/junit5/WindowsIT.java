@@ -20,14 +20,14 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** {@link ThreeMembersIT} on OpenJDK 21 for Windows, under Wine, which like Windows refuses to delete an open jar. */
+/** {@link ThreeMembersIT} on OpenJDK 25 for Windows, under Wine, which like Windows refuses to delete an open jar. */
 @Tag("slow")
 class WindowsIT {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void threeMembersOnWindows_surviveFaultsAndLeaveNoDirectory(@TempDir Path dir) throws Exception {
         Programs.require("wine");
-        Programs.require("micromamba");
+        Programs.require("python3");
         var log = dir.resolve("output");
         var temporary = Files.createDirectory(dir.resolve("temporary files"));
         var classPath = "Z:" + System.getProperty("java.class.path").replace(File.pathSeparator, ";Z:");

@@ -123,6 +123,7 @@ final class JoinTask implements Extension {
     }
 
     /** True before the node is up, too: a cluster may wait for more members. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean isAdmitted() {
         return up.getCount() == 0 || cluster.selfMember().status() != MemberStatus.removed();
     }

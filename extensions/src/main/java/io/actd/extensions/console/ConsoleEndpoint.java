@@ -85,7 +85,7 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
             Map.entry("lib/codemirror-yaml.js", CODEMIRROR + "mode/yaml/yaml.js"),
             Map.entry("lib/uplot.js", WEBJARS + "uplot/1.6.30/dist/uPlot.esm.js"),
             Map.entry("lib/uplot.css", WEBJARS + "uplot/1.6.30/dist/uPlot.min.css"),
-            Map.entry("lib/diff.js", WEBJARS + "diff/5.1.0/lib/index.mjs"));
+            Map.entry("lib/diff.js", WEBJARS + "diff/8.0.4/dist/diff.min.js"));
 
     /** Keys and values are untrusted. With Trusted Types and no policy, the browser rejects all HTML from strings. */
     private static final List<HttpHeader> HEADERS = List.of(

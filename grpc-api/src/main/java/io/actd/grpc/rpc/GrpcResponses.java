@@ -33,6 +33,7 @@ public final class GrpcResponses {
     private GrpcResponses() {}
 
     /** Returns whether a response is one of these, or one that pekko-grpc has marshalled. */
+    @SuppressWarnings("ReferenceEquality")
     public static boolean isGrpc(HttpResponse response) {
         var type = response.entity().getContentType();
         return type == GRPC || type.mediaType().subType().equals("grpc+proto");

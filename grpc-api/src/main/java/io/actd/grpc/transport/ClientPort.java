@@ -190,6 +190,7 @@ public final class ClientPort {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void serve(Channel channel) {
         var excess = connectionLimit.add(ClientConnection.addressOf(channel), channel);
         if (excess != null) {

@@ -65,6 +65,7 @@ final class RequestBody implements ChunkReader {
     }
 
     /** Charges the unread bytes to this share. It must be called before the first bytes arrive. */
+    @SuppressWarnings("ReferenceEquality")
     void chargeTo(MemoryBudgets.Share memory) {
         if (memory != connection.memory) unread = new RequestBuffer(memory);
     }

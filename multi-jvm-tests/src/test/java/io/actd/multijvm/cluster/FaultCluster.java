@@ -120,14 +120,6 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
         return this;
     }
 
-    /** Runs the members on the oldest supported JDK, if {@code -Dactd.jdk21} names its directory. */
-    public FaultCluster onJdk21() {
-        var home = System.getProperty("actd.jdk21", "");
-        if (home.isEmpty()) System.err.println("actd.jdk21 is not set, so the members run on the default JDK");
-        else environment.put("ACTD_JAVA_HOME", home);
-        return this;
-    }
-
     /** Stores the members' data in RocksDB, which is the default on arm64 and macOS. */
     public FaultCluster onRocksDb() {
         environment.put("ETCD_BACKEND", "rocksdb");

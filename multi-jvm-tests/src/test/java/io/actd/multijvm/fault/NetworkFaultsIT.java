@@ -7,12 +7,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The links between the members fail. The members run on the oldest supported JDK. */
+/** The links between the members fail. */
 @Tag("slow")
 class NetworkFaultsIT extends ScenarioTestBase {
     @RegisterExtension
     static final ClusterExtension CLUSTER =
-            ClusterExtension.shared(cluster -> cluster.withProxies().onJdk21().start(3));
+            ClusterExtension.shared(cluster -> cluster.withProxies().start(3));
 
     @Override
     List<Scenario> scenarios() {

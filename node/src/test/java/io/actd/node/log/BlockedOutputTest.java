@@ -78,8 +78,8 @@ class BlockedOutputTest {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xlog:disable",
-                "--enable-native-access=ALL-UNNAMED"));
-        if (Runtime.version().feature() >= 24) command.add("--sun-misc-unsafe-memory-access=allow"); // as bin/actd does
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), PrintingMain.class.getName()));
         command.addAll(MemberFlags.arguments(
                 MemberFlags.of("m1", dir.resolve("m1"), url, "http://127.0.0.1:" + Ports.free())));

@@ -248,6 +248,7 @@ public final class MvccStore {
     }
 
     /** Removes a listener, if the store has it. Writer thread only, and not during a write. */
+    @SuppressWarnings("ReferenceEquality")
     public void removeListener(WriteListener listener) {
         listeners = listeners.stream().filter(other -> other != listener).toList();
     }

@@ -46,6 +46,7 @@ final class RecordDecoder {
         return new SnapshotMetadata(message.getIndex(), message.getTerm(), Membership.of(voters, learners));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     static Entry entry(Path segment, Valid record) throws IOException {
         var message = message(segment, record, LogEntry.parser());
         int type = message.getType().getNumber();

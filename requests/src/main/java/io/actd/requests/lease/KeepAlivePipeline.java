@@ -87,6 +87,7 @@ final class KeepAlivePipeline extends StreamHandler<LeaseKeepAliveRequest> {
     }
 
     /** Writes the responses at the head of the queue, or else waits for the first renewal. */
+    @SuppressWarnings("ReferenceEquality")
     private void writeCompleted() {
         var batch = new ArrayList<ResponseBody>(1);
         while (!pending.isEmpty() && pending.element().state() == Future.State.SUCCESS) {

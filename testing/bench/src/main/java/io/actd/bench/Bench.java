@@ -468,6 +468,7 @@ public final class Bench implements Callable<Integer> {
                 results.add("breadth-" + (tls ? "tls" : members), row);
             }
         }
+        results.summarize();
         results.print(out);
     }
 

@@ -422,7 +422,7 @@ final class ServerUnderTest implements AutoCloseable {
 
     boolean usesAotCache() throws IOException {
         var command = Files.readString(Path.of("/proc/" + processes.getFirst().pid(), "cmdline"));
-        return command.contains("-XX:AOTCache=") || command.contains("-XX:SharedArchiveFile=");
+        return command.contains("-XX:AOTCache=");
     }
 
     @Override

@@ -13,6 +13,8 @@ final class Summary {
     private static final String RESULTS = "testing/bench/RESULTS.md";
     private static final String SIZING = "docs/operations/sizing.md";
     private static final String LARGE = "1 000 000 × 2 KiB";
+    private static final String MEAN = "geometric mean";
+    private static final String WARM_CPU = "warm CPU µs/op";
 
     /** A row of the summary, and where its cell is. */
     record Source(String title, String page, String section, String row, String column) {}
@@ -24,6 +26,10 @@ final class Summary {
             ordinary("cold: p99, ms", StartBenchmark.ORDINARY_LOAD, "p99 ms"),
             ordinary("warm: CPU per request, µs", StartBenchmark.WARM_ORDINARY_LOAD, Comparison.CPU),
             ordinary("warm: p99, ms", StartBenchmark.WARM_ORDINARY_LOAD, "p99 ms"),
+            breadth("One member, mean of all calls and tools, cold: CPU, µs", MEAN, "first pass CPU µs/op"),
+            breadth("One member, mean of all calls and tools, warm: CPU, µs", MEAN, WARM_CPU),
+            breadth("One keep-alive, the worst call: CPU, µs", "lease: one keep-alive", WARM_CPU),
+            breadth("actdctl get, the worst tool: CPU, µs", "tool: get", WARM_CPU),
             coldKubernetes("CPU per update, µs", "update", Comparison.CPU),
             coldKubernetes("p99 of watch events, ms", "watch event with prev_kv", "p99 ms"),
             kubernetes("CPU per update, µs", "update", Comparison.CPU),
@@ -42,6 +48,10 @@ final class Summary {
 
     private static Source ordinary(String title, String row, String column) {
         return new Source("240 requests/s on three members, " + title, RESULTS, "start-puts", row, column);
+    }
+
+    private static Source breadth(String title, String row, String column) {
+        return new Source(title, RESULTS, "breadth-1", row, column);
     }
 
     private static Source coldKubernetes(String title, String row, String column) {

@@ -88,6 +88,7 @@ public final class PekkoCluster implements AutoCloseable {
     }
 
     /** Returns the supervised actor, which blocks. It tells the monitor whenever {@link #current} has changed. */
+    @SuppressWarnings("ReferenceEquality")
     Behavior<Discard> behavior(ActorRef<ReachabilityMonitor.Command> monitor) {
         Behavior<Discard> owner = Behaviors.setup(context -> {
             var system = createSystem();

@@ -184,6 +184,7 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
         timers.cancel(new StayedOutside());
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void onSystemChanged() {
         var system = pekko.current().orElse(null);
         if (node != null && node.system == system) return;
@@ -198,6 +199,7 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void onObserved(Observed observed) {
         if (node == null || node.system != observed.system()) return;
         node.apply(observed.event());

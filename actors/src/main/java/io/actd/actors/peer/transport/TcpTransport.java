@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -174,7 +175,7 @@ final class TcpTransport implements PeerTransport {
     }
 
     private CompletableFuture<Done> stop(long id) {
-        var actors = peers.remove(id);
+        var actors = Objects.requireNonNull(peers.remove(id));
         return CompletableFuture.allOf(
                         stop(actors.stream().actor, PeerChannel.Stop::new),
                         stop(actors.pipeline().actor, PeerChannel.Stop::new))

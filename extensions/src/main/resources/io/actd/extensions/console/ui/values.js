@@ -1,6 +1,6 @@
 // Shows values and the differences between them: JSON, text, Kubernetes objects and binary data.
 import { html, useMemo, useState } from './lib/preact.js';
-import { diffLines } from './lib/diff.js';
+import './lib/diff.js';
 import { asText, toHex } from './bytes.js';
 import { Loaded } from './components.js';
 import { count, plural, size } from './format.js';
@@ -116,7 +116,7 @@ function diffOf(values) {
   const [old, now] = values.map(({ bytes, yaml, hidden }) => yaml || (hidden ? '<hidden>\n' : bytes && wholeText(bytes, describe(bytes).format) + '\n'));
   if (old === now) return null;
   const show = values.some(({ yaml }) => yaml) ? highlightYaml : line => line;
-  const parts = old && now && diffLines(old, now, { maxEditLength: MAX_DIFF_EDITS });
+  const parts = old && now && globalThis.Diff.diffLines(old, now, { maxEditLength: MAX_DIFF_EDITS });
   if (!parts) return html`<pre class="diff">
     ${old && now && html`<div class="gap">More than ${MAX_DIFF_EDITS} lines differ, so these are both values as a whole.</div>`}
     ${[['del', old], ['ins', now]].map(([tag, text]) => text && html`<${WholeValue} tag=${tag} text=${text} show=${show} />`)}

@@ -72,6 +72,7 @@ public final class BufferedBackend implements AutoCloseable {
     }
 
     /** Buffers a put. Writer thread only. */
+    @SuppressWarnings("ReferenceEquality")
     public void put(Bucket bucket, byte[] key, byte[] value) {
         // The caller's empty array must not be mistaken for the deletion sentinel.
         buffers.pending.put(bucket, key, value == WriteBuffer.DELETED ? new byte[0] : value);
@@ -88,6 +89,7 @@ public final class BufferedBackend implements AutoCloseable {
     }
 
     /** Returns the latest value of a key, buffered or stored, or null if there is none. */
+    @SuppressWarnings("ReferenceEquality")
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
         var value = buffered(bucket, key);
         if (value == null) return delegate.get(bucket, key);

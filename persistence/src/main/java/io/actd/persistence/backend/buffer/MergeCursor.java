@@ -39,6 +39,7 @@ final class MergeCursor implements Backend.Cursor {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public boolean next() {
         do {
             leaveCurrentKey();

@@ -49,6 +49,7 @@ final class WriteBuffer {
                 new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
         /** Returns the replaced value if it was in the map. */
+        @SuppressWarnings("ReferenceEquality")
         byte @Nullable [] put(byte[] key, byte[] value) {
             if (value != DELETED && outOfOrder.isEmpty() && appended.append(key, value)) return null;
             return outOfOrder.put(key, value);
@@ -171,6 +172,7 @@ final class WriteBuffer {
     }
 
     /** Returns all records but the lazy ones. */
+    @SuppressWarnings("ReferenceEquality")
     WriteBatch toBatch() {
         var batch = new WriteBatch();
         buckets.forEach((bucket, records) -> records.forEach((key, value) -> {

@@ -56,6 +56,7 @@ public final class PackedKeyMap {
      * Sets the value of a key, or removes the key if the value is 0. Returns the previous value, 0 if there was none.
      * The array must not be modified afterwards.
      */
+    @SuppressWarnings("ReferenceEquality")
     public synchronized long put(byte[] key, long value) {
         var block = blocks.floorEntry(key);
         if (block == null) block = Map.entry(LOWEST, emptyBlock(value));
