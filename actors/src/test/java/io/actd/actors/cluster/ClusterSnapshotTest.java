@@ -23,6 +23,8 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.raft.Message;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -86,8 +88,11 @@ class ClusterSnapshotTest {
         }
     }
 
+    /** Each value has 64 KiB, and does not shrink. */
     private static void writeLargeValues(TestMember member, int count) {
-        var value = "v".repeat(1 << 16);
+        var bytes = new byte[48 << 10];
+        new SplittableRandom(1).nextBytes(bytes);
+        var value = Base64.getEncoder().encodeToString(bytes);
         for (int i = 0; i < count; i++) ok(member.put("large" + i, value));
     }
 

@@ -94,6 +94,7 @@ class ClusterTest {
             for (var other : cluster.without(leader)) {
                 assertFalse(runsReadAtOnce(leader));
                 ok(leader.change(new MemberChange.Remove(other.id)));
+                other.kill();
             }
             TestCluster.await("a read needs no other thread", () -> runsReadAtOnce(leader));
         }
