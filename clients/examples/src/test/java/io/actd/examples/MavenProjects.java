@@ -149,7 +149,7 @@ final class MavenProjects {
 
     private static void install(Path repository, String artifact, String type, Path file) throws IOException {
         var place = Files.createDirectories(repository.resolve("io/actd/" + artifact + "/" + VERSION));
-        Files.createSymbolicLink(place.resolve(artifact + "-" + VERSION + "." + type), file);
+        Files.copy(file, place.resolve(artifact + "-" + VERSION + "." + type)); // Maven rejects a link
     }
 
     /** JUnit would log a warning for each link when it deletes the directory. */
