@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,14 @@ class WindowsIT {
         }
     }
 
+    /** JUnit's timeouts do not cover the start of the cluster. */
+    private static void dumpThreadsAndHalt() {
+        Thread.getAllStackTraces().forEach((thread, stack) -> System.out.println(thread + " " + List.of(stack)));
+        Runtime.getRuntime().halt(2);
+    }
+
     public static void main(String[] args) {
+        CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES, Runnable::run).execute(WindowsIT::dumpThreadsAndHalt);
         var listener = new SummaryGeneratingListener();
         var request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(DiscoverySelectors.selectClass(ThreeMembersIT.class));
