@@ -58,7 +58,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Copies the jars of the server into this jar. ConsumerIT checks that a user downloads at most 110 MB. -->
+        <!-- Copies the jars of the server into this jar. ConsumerIT checks that a user downloads at most 112 MB. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>

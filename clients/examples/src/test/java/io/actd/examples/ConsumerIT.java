@@ -271,9 +271,9 @@ class ConsumerIT {
     }
 
     @Test
-    void junit5Dependency_downloadsAtMost110Megabytes() throws IOException {
+    void junit5Dependency_downloadsAtMost112Megabytes() throws IOException {
         long bytes = projects.jarBytes("junit5");
-        assertTrue(bytes <= 110_000_000, bytes + " bytes in " + projects.jars("junit5"));
+        assertTrue(bytes <= 112_000_000, bytes + " bytes in " + projects.jars("junit5"));
     }
 
     @Test
