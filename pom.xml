@@ -840,6 +840,7 @@
               <rules>
                 <requireJavaVersion>
                   <version>25</version>
+                  <message>The build requires JDK 25 or newer. Install one, and set JAVA_HOME to its directory.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>3.10</version>
