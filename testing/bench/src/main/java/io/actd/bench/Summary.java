@@ -26,10 +26,12 @@ final class Summary {
             ordinary("cold: p99, ms", StartBenchmark.ORDINARY_LOAD, "p99 ms"),
             ordinary("warm: CPU per request, µs", StartBenchmark.WARM_ORDINARY_LOAD, Comparison.CPU),
             ordinary("warm: p99, ms", StartBenchmark.WARM_ORDINARY_LOAD, "p99 ms"),
-            breadth("One member, mean of all calls and tools, cold: CPU, µs", MEAN, "first pass CPU µs/op"),
-            breadth("One member, mean of all calls and tools, warm: CPU, µs", MEAN, WARM_CPU),
-            breadth("One keep-alive, the worst call: CPU, µs", "lease: one keep-alive", WARM_CPU),
-            breadth("actdctl get, the worst tool: CPU, µs", "tool: get", WARM_CPU),
+            breadth("All calls and tools, first pass: CPU, µs", 1, MEAN, "first pass CPU µs/op"),
+            breadth("All calls and tools, warm: CPU, µs", 1, MEAN, WARM_CPU),
+            breadth("The same on three members, first pass: CPU, µs", 3, MEAN, "first pass CPU µs/op"),
+            breadth("The same on three members, warm: CPU, µs", 3, MEAN, WARM_CPU),
+            breadth("A single keep-alive, warm: CPU, µs", 1, "lease: one keep-alive", WARM_CPU),
+            breadth("actdctl get against etcdctl get: CPU, µs", 1, "tool: get", WARM_CPU),
             coldKubernetes("CPU per update, µs", "update", Comparison.CPU),
             coldKubernetes("p99 of watch events, ms", "watch event with prev_kv", "p99 ms"),
             kubernetes("CPU per update, µs", "update", Comparison.CPU),
@@ -50,8 +52,8 @@ final class Summary {
         return new Source("240 requests/s on three members, " + title, RESULTS, "start-puts", row, column);
     }
 
-    private static Source breadth(String title, String row, String column) {
-        return new Source(title, RESULTS, "breadth-1", row, column);
+    private static Source breadth(String title, int members, String row, String column) {
+        return new Source(title, RESULTS, "breadth-" + members, row, column);
     }
 
     private static Source coldKubernetes(String title, String row, String column) {
