@@ -62,7 +62,6 @@
     <!-- for the libraries that applications use -->
 
     <scala.binary.version>2.13</scala.binary.version>
-    <!-- Pekko, gRPC and OpenTelemetry have the newest versions for which all of their modules that actd needs are available. -->
     <pekko.version>1.7.0</pekko.version>
     <pekko.http.version>1.3.0</pekko.http.version>
     <!-- all modules need one version, also pekko-http-spray-json -->
@@ -139,7 +138,6 @@
       ${test.jvm.args} ${test.jit.args} ${test.gc.args} ${test.size.args} ${test.module.args}</test.args>
     <!-- false in ./check, whose Maven has the options that Error Prone needs: one javac for all modules takes half the time. -->
     <javac.fork>true</javac.fork>
-    <errorprone.args/>
     <!-- Tests run on a small shared machine. The JDK warns about Pekko's Unsafe and leveldbjni's native calls, and may
          starve actors (JDK-8321335) unless the pool decides by its JDK, as it does in a member. -->
     <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g
@@ -1029,7 +1027,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- Later options override earlier ones. A forked javac accepts no line break in an argument. -->
-                <arg>-Xplugin:ErrorProne ${errorprone.generated} ${nullaway.args} ${errorprone.off} ${errorprone.args}</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.generated} ${nullaway.args} ${errorprone.off}</arg>
                 <!-- A module is compiled before javac's own code is worth a second compiler and a second collector. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
