@@ -202,7 +202,7 @@ class SupportedVersionsIT {
     }
 
     @Test
-    void actdTest_asksForJava21AndLetsOtherTestsPass() {
+    void actdTest_asksForJava25AndLetsOtherTestsPass() {
         assertTrue(mavenOutput.contains("require Java 25 or newer, but this is Java 17"), mavenOutput);
         assertTrue(mavenOutput.contains("Tests run: 2, Failures: 0, Errors: 1, Skipped: 0"), mavenOutput);
     }

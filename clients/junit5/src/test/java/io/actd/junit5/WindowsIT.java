@@ -56,7 +56,7 @@ class WindowsIT {
         }
     }
 
-    /** JUnit's timeouts do not cover the start of the cluster. */
+    /** Puts the stacks of a hanging JVM into the test's failure. JUnit's timeouts do not cover the cluster's start. */
     private static void dumpThreadsAndHalt() {
         Thread.getAllStackTraces().forEach((thread, stack) -> System.out.println(thread + " " + List.of(stack)));
         Runtime.getRuntime().halt(2);
