@@ -23,8 +23,10 @@ import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TcpProxy;
 import io.actd.testkit.TestCa;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,7 +44,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -439,31 +444,60 @@ class DoctorTest {
         seesNo("[key-file]");
     }
 
-    @Test
-    void filesOfAStandby_areReportedUntilItHasFinished() throws IOException {
+    /** Starts a source that has TLS, but needs no client certificate. Returns its URL. */
+    private String startOpenSource(TestCluster source) throws IOException {
         var ca = new TestCa(dir, "ca.crt");
         ca.issue("source", "source", "127.0.0.1");
         ca.issue("own", "root", Duration.ofMinutes(10), TestCa.keys("EC", 256), true);
-        var sourceUrl = "https://127.0.0.1:" + Ports.free();
+        var url = "https://127.0.0.1:" + Ports.free();
+        source.start(
+                1,
+                Map.of(
+                        "listen-client-urls",
+                        url,
+                        "advertise-client-urls",
+                        url,
+                        "cert-file",
+                        dir + "/source.crt",
+                        "key-file",
+                        dir + "/source.key"));
+        return url;
+    }
+
+    /** Starts a standby that has a client certificate and open ports, and waits until it serves. */
+    private void startStandby(String sourceUrl) {
+        cluster.start(
+                1,
+                Map.of(
+                        "standby-of", sourceUrl,
+                        "standby-cacert", dir + "/ca.crt",
+                        "standby-cert", dir + "/own.crt",
+                        "standby-key", dir + "/own.key"));
+        cluster.retry("get a");
+    }
+
+    @Test
+    void sourceDropsNewConnectionsWhileItStops_standbyIsNotExposedAndTakesOver() throws IOException {
+        var open = Optional.of(new TcpProxy.Route(new TcpProxy.Link(), new TcpProxy.Link()));
+        var stopping = new AtomicBoolean();
+        var dropped = new AtomicInteger();
+        Function<Socket, Optional<TcpProxy.Route>> router =
+                socket -> stopping.get() && dropped.incrementAndGet() > 0 ? Optional.empty() : open;
+        try (var source = new TestCluster(dir.resolve("source"));
+                var proxy = new TcpProxy(startOpenSource(source), router)) {
+            startStandby(proxy.url().replace("http:", "https:"));
+            stopping.set(true);
+            // A check opens at most four connections, so a whole one has ended by the time of the ninth.
+            TestCluster.await(() -> cluster.actdctl("standby status"), status -> dropped.get() > 8);
+            cluster.succeed("get a");
+        }
+        cluster.retry("standby promote --force");
+    }
+
+    @Test
+    void filesOfAStandby_areReportedUntilItHasFinished() throws IOException {
         try (var source = new TestCluster(dir.resolve("source"))) {
-            source.start(
-                    1,
-                    Map.of(
-                            "listen-client-urls",
-                            sourceUrl,
-                            "advertise-client-urls",
-                            sourceUrl,
-                            "cert-file",
-                            dir + "/source.crt",
-                            "key-file",
-                            dir + "/source.key"));
-            cluster.start(
-                    1,
-                    Map.of(
-                            "standby-of", sourceUrl,
-                            "standby-cacert", dir + "/ca.crt",
-                            "standby-cert", dir + "/own.crt",
-                            "standby-key", dir + "/own.key"));
+            startStandby(startOpenSource(source));
             sees("[certificate-expiry]", "--standby-cert", "CN=root");
             Files.move(dir.resolve("own.key"), dir.resolve("moved.key"));
             sees("[key-file]", "--standby-key", "own.key: no such file");

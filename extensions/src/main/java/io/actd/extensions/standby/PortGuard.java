@@ -39,12 +39,26 @@ final class PortGuard {
         if (!needsCheck()) return Stages.done();
         return from.headerAsStranger().thenCompose(header -> {
             if (header.isEmpty()) return Stages.done();
-            var admitted = from.connectWithoutCertificate().thenRun(() -> isSourceOpen = true);
-            return Stages.recover(admitted, SourceException.class, failure -> {
-                if (failure.kind() == SourceFailure.UNREACHABLE) throw failure;
-                isSourceOpen = false;
-                throw failure.kind() == SourceFailure.REJECTED ? new StandbyException.Exposed(REFUSAL) : failure;
-            });
+            var admitted = from.tryConnection(/* withCertificate= */ false).thenRun(() -> isSourceOpen = true);
+            return Stages.recover(admitted, SourceException.class, failure -> onStrangerFailed(from, failure));
+        });
+    }
+
+    /**
+     * A source that is stopping also drops the connection of a stranger. If that counted as a refusal, no later check
+     * could correct it, and the standby could never take over. So it counts only if a connection with the certificate
+     * then succeeds or is rejected.
+     */
+    private CompletionStage<Void> onStrangerFailed(SourceMember from, SourceException failure) {
+        if (failure.kind() == SourceFailure.UNREACHABLE) throw failure;
+        return from.tryConnection(/* withCertificate= */ true).handle((connected, second) -> {
+            if (second != null
+                    && Stages.cause(second) instanceof SourceException gone
+                    && gone.kind() != SourceFailure.REJECTED) {
+                throw gone;
+            }
+            isSourceOpen = false;
+            throw failure.kind() == SourceFailure.REJECTED ? new StandbyException.Exposed(REFUSAL) : failure;
         });
     }
 }

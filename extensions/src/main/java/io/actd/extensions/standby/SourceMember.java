@@ -157,8 +157,8 @@ record SourceMember(SourceTransport transport, URI url, SourceLogin login, Execu
                 .thenApply(AuthenticateResponse::getToken);
     }
 
-    CompletionStage<Void> connectWithoutCertificate() {
-        return onExecutor(transport.connectWithoutCertificate(url));
+    CompletionStage<Void> tryConnection(boolean withCertificate) {
+        return onExecutor(transport.tryConnection(url, withCertificate));
     }
 
     /** Returns those lines of the page {@code /metrics} that the filter accepts. */

@@ -195,7 +195,7 @@ final class SimulatedSource {
         }
 
         @Override
-        public CompletableFuture<Void> connectWithoutCertificate(URI member) {
+        public CompletableFuture<Void> tryConnection(URI member, boolean withCertificate) {
             return CompletableFuture.completedFuture(null);
         }
 

@@ -179,8 +179,8 @@ public final class GrpcTransport implements SourceTransport {
     }
 
     @Override
-    public CompletableFuture<Void> connectWithoutCertificate(URI member) {
-        var connector = new Connector(new TlsOptions(tls.caFile(), null, null, false));
+    public CompletableFuture<Void> tryConnection(URI member, boolean withCertificate) {
+        var connector = new Connector(withCertificate ? tls : new TlsOptions(tls.caFile(), null, null, false));
         return CompletableFuture.runAsync(() -> connector.connect(member).shutdownNow(), BLOCKING);
     }
 

@@ -32,8 +32,8 @@ public interface SourceTransport extends AutoCloseable {
     /** Returns those lines of a member's page {@code /metrics} that the filter accepts. */
     CompletableFuture<List<String>> metrics(URI member, Predicate<String> filter);
 
-    /** Completes if a member accepts a connection that has no client certificate. */
-    CompletableFuture<Void> connectWithoutCertificate(URI member);
+    /** Completes if a member accepts a new connection, with the standby's client certificate or with none. */
+    CompletableFuture<Void> tryConnection(URI member, boolean withCertificate);
 
     @Override
     void close();
