@@ -2,6 +2,7 @@ package io.actd.grpc;
 
 import static io.actd.grpc.TestServer.await;
 import static io.actd.grpc.TestServer.bytes;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -439,7 +441,13 @@ class LimitsTest {
             try (var socket = connect(server)) {
                 int asked = (int) (responseMemory.limitBytes() >> 20) + 10;
                 for (int i = 0; i < asked; i++) sendRequest(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
-                await("most of the memory", () -> responseMemory.usedBytes() > responseMemory.limitBytes() * 2 / 3);
+                // A response reserves more at first. The calls that are rejected meanwhile must be replaced.
+                var stream = new AtomicInteger(2 * asked - 1);
+                await("most of the memory", () -> {
+                    if (responseMemory.usedBytes() > responseMemory.limitBytes() * 2 / 3) return true;
+                    assertDoesNotThrow(() -> sendRequest(socket, stream.addAndGet(2), "/etcdserverpb.KV/Range", get));
+                    return false;
+                });
                 assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
                 assertTrue(responseMemory.usedBytes() <= responseMemory.limitBytes());
 
