@@ -2,7 +2,6 @@ package io.actd.grpc;
 
 import io.actd.actors.member.MemberApi;
 import io.actd.grpc.auth.PasswordHasher;
-import io.actd.grpc.call.StreamedBody;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
@@ -65,29 +64,22 @@ public final class ApiServer {
         return statusGate;
     }
 
-    /**
-     * Returns the whole API as one request handler, which any pekko-http server can serve. The handler never throws,
-     * and its stage never fails.
-     */
-    public Function<HttpRequest, CompletionStage<HttpResponse>> handler(TrafficType traffic) {
-        return router(traffic).andThen(response -> response.thenApply(StreamedBody::intoEntity));
-    }
-
-    private RequestRouter router(TrafficType traffic) {
-        return new RequestRouter(grpcHandler, httpEndpoints, statusGate, materializer, traffic);
+    /** Returns the handler for all requests but gRPC calls. It never throws, and its stage never fails. */
+    Function<HttpRequest, CompletionStage<HttpResponse>> httpHandler(TrafficType traffic) {
+        return new RequestRouter(grpcHandler, httpEndpoints, materializer, traffic);
     }
 
     /**
-     * Serves the {@link #handler} on Netty. Until the member has joined its cluster, the endpoint must serve only the
-     * status (spec MD-7).
+     * Serves the API on Netty. Until the member has joined its cluster, the endpoint must serve only the status (spec
+     * MD-7).
      *
      * @throws IOException if the address cannot be bound
      */
     public ClientPort bind(ListenEndpoint endpoint, TrafficType traffic) throws IOException {
+        var grpc = traffic == TrafficType.HTTP ? null : grpcHandler;
         return new ClientPort(
                 endpoint,
-                router(traffic),
-                classifier,
+                new ClientPort.Handlers(httpHandler(traffic), grpc, classifier),
                 processor.system(),
                 config,
                 processor.memory(),

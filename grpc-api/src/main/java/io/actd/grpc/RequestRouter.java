@@ -3,7 +3,6 @@ package io.actd.grpc;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.rpc.GrpcResponses;
-import io.actd.grpc.transport.StatusGate;
 import io.actd.requests.GrpcStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,16 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes each request to the gRPC handler or to the HTTP endpoints, by its content type.
+ * Passes the requests that are no gRPC calls to the HTTP endpoints, unless their port or their protocol serves only
+ * gRPC.
  *
  * <p>Always produces a response, because the transport does not expect its handler to fail.
  */
 record RequestRouter(
-        GrpcHandler grpcHandler,
-        HttpEndpoints httpEndpoints,
-        StatusGate gate,
-        Materializer materializer,
-        TrafficType traffic)
+        GrpcHandler grpcHandler, HttpEndpoints httpEndpoints, Materializer materializer, TrafficType traffic)
         implements Function<HttpRequest, CompletionStage<HttpResponse>> {
     private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
 
@@ -36,18 +32,14 @@ record RequestRouter(
         try {
             return route(request);
         } catch (RuntimeException | StackOverflowError e) {
-            // gRPC takes the HTTP status 500 for UNKNOWN, after which etcd's client gives up a watch.
-            if (isGrpc(request)) return CompletableFuture.completedFuture(GrpcResponses.failed(e));
             return CompletableFuture.completedFuture(internalServerError(e));
         }
     }
 
     private CompletionStage<HttpResponse> route(HttpRequest request) {
-        var scalaRequest = (org.apache.pekko.http.scaladsl.model.HttpRequest) request;
         if (traffic == TrafficType.HTTP) {
             return httpEndpoints.handle(request).exceptionally(RequestRouter::internalServerError);
         }
-        if (isGrpc(request)) return grpcHandler.handle(scalaRequest);
         if (traffic == TrafficType.GRPC) {
             request.discardEntityBytes(materializer);
             return CompletableFuture.completedFuture(HttpResponse.create()
@@ -57,7 +49,7 @@ record RequestRouter(
         boolean post = request.method().equals(HttpMethods.POST);
         // Without TLS, HTTP/2 serves only gRPC (spec wire.md §9).
         boolean secure = request.getAttribute(AttributeKeys.sslSession).isPresent();
-        if (isHttp2(request) && (!secure || (post && grpcHandler.hasMethod(scalaRequest)))) {
+        if (isHttp2(request) && (!secure || (post && grpcHandler.hasMethod(request)))) {
             var type = request.entity().getContentType();
             var text = "invalid gRPC request content-type \"" + type + "\"";
             request.discardEntityBytes(materializer);
@@ -71,24 +63,6 @@ record RequestRouter(
                             : rejected);
         }
         return httpEndpoints.handle(request).exceptionally(RequestRouter::internalServerError);
-    }
-
-    private boolean isGrpc(HttpRequest request) {
-        var type = request.entity().getContentType().mediaType();
-        return type.mainType().equals("application")
-                && (type.subType().equals("grpc") || type.subType().equals("grpc+proto"))
-                && (isHttp2(request) || isStatusOverHttp1(request));
-    }
-
-    /**
-     * Returns whether this is a gRPC request for the status that may be served over HTTP/1.1. gRPC needs trailers for
-     * its status. A web page cannot ask for them, so it cannot evade the checks of the HTTP endpoints.
-     */
-    private boolean isStatusOverHttp1(HttpRequest request) {
-        return gate.servesGrpcOverHttp1(request.getUri().path())
-                && request.getHeader("te")
-                        .filter(header -> header.value().equals("trailers"))
-                        .isPresent();
     }
 
     private static boolean isHttp2(HttpRequest request) {

@@ -2,8 +2,8 @@
  * The etcd API on the wire. One port speaks gRPC and plain HTTP (spec wire.md §9):
  *
  * <pre>
- *   Netty → RequestRouter ─┬─ gRPC → rpc.GrpcHandler ─────────────────────────────────┬─→ RequestProcessor
- *                          └─ HTTP → http.HttpEndpoints ─┬─ /v3/ → gateway.Gateway ───┤
+ *   Netty ─┬─ gRPC → rpc.GrpcHandler ─────────────────────────────────────────────────┬─→ RequestProcessor
+ *          └─ HTTP → RequestRouter → http.HttpEndpoints ─┬─ /v3/ → gateway.Gateway ───┤
  *                                                        └─ handlers of extensions ───┘
  * </pre>
  *

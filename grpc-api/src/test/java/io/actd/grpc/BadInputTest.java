@@ -208,6 +208,10 @@ class BadInputTest {
     @Test
     void malformedPaths_areUnimplemented() throws Exception {
         assertEquals("12 malformed method name: \"/etcdserverpb.KV\"", status(chunked("/etcdserverpb.KV", VALID)));
+        assertEquals("12 malformed method name: \"/a.B/\"", status(chunked("/a.B/", VALID)));
+        assertEquals(
+                "12 unknown method Put?x for service etcdserverpb.KV",
+                status(chunked("/etcdserverpb.KV/Put?x", VALID)));
         assertEquals("12 unknown service etcdserverpb.KV/Put", status(chunked("/etcdserverpb.KV/Put/more", VALID)));
     }
 

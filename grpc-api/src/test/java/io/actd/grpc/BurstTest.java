@@ -432,7 +432,7 @@ class BurstTest {
         CompletionStage<org.apache.pekko.http.javadsl.model.HttpResponse> response;
         try (var full = exhaust(Budget.REPLIES)) {
             response = server.api()
-                    .handler(TrafficType.ALL)
+                    .httpHandler(TrafficType.ALL)
                     .apply(org.apache.pekko.http.javadsl.model.HttpRequest.POST("http://a/v3/kv/range")
                             .withEntity(org.apache.pekko.util.ByteString.fromArrayUnsafe(json)));
             json = null;

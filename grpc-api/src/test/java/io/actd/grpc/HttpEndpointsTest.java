@@ -247,7 +247,7 @@ class HttpEndpointsTest {
     void ownOriginWithIpv6OrDefaultPort_isServed(String origin) throws Exception {
         var request = org.apache.pekko.http.javadsl.model.HttpRequest.GET(origin + "/version")
                 .addHeader(RawHeader.create("Origin", origin));
-        var response = server.api().handler(TrafficType.ALL).apply(request);
+        var response = server.api().httpHandler(TrafficType.ALL).apply(request);
         assertEquals(200, response.toCompletableFuture().get().status().intValue());
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Pekko's {@code Source.queue} confirms an element as soon as it has emitted it. This stage confirms at the next
  * pull, because until then the element takes memory downstream.
  */
-public final class PushStage<T> extends FlowStage<T, T> {
+final class PushStage<T> extends FlowStage<T, T> {
     private record Batch<T>(Queue<T> elements, CompletableFuture<Void> consumed) {}
 
     private final Queue<Batch<T>> batches = new ConcurrentLinkedQueue<>();

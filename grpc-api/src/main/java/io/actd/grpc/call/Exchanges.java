@@ -3,12 +3,9 @@ package io.actd.grpc.call;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
-import io.actd.requests.RpcMethod;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -17,18 +14,13 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Ties calls and their responses to an HTTP exchange. A server other than actd's does not know these attributes. */
+/** Ties calls and their responses to an HTTP exchange. */
 public final class Exchanges {
     /** The request attribute that tells where the request comes from. Read it with {@link #origin}. */
     public static final AttributeKey<Caller.Origin> ORIGIN = AttributeKey.create("origin", Caller.Origin.class);
 
     /** The request attribute with the port at which the connection has arrived; 0 for a Unix socket. */
     public static final AttributeKey<Integer> LOCAL_PORT = AttributeKey.create("local-port", Integer.class);
-
-    /** The attribute of a gRPC request whose method the transport has found already. */
-    @SuppressWarnings("unchecked") // a class literal has no type argument
-    public static final AttributeKey<RpcMethod<?>> METHOD =
-            AttributeKey.create("method", (Class<RpcMethod<?>>) (Class<?>) RpcMethod.class);
 
     /**
      * The response attribute that frees its memory. The connection runs it once it has sent or dropped the bytes, or
@@ -61,13 +53,9 @@ public final class Exchanges {
 
     private Exchanges() {}
 
-    /** Returns where a request comes from. A server other than actd's tells at most the address. */
+    /** Returns where a request comes from. One that the member has made itself has no address and no connection. */
     public static Caller.Origin origin(HttpRequest request) {
-        var known = request.getAttribute(ORIGIN);
-        if (known.isPresent()) return known.get();
-        var address = request.getAttribute(AttributeKeys.remoteAddress)
-                .flatMap(remote -> remote.getAddress().map(ip -> new InetSocketAddress(ip, remote.getPort())));
-        return new Caller.Origin(address.orElse(null), null, null);
+        return request.getAttribute(ORIGIN).orElse(Caller.MEMBER.origin());
     }
 
     /**

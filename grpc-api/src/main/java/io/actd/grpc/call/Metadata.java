@@ -7,6 +7,7 @@ import io.actd.requests.Caller;
 import io.actd.requests.ClientType;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
@@ -40,7 +41,7 @@ public final class Metadata {
     private boolean gateway;
     private String userAgent = "";
     private boolean json;
-    private long deadlineNanos;
+    private long timeoutNanos = MALFORMED;
 
     /**
      * Adds a header.
@@ -63,11 +64,11 @@ public final class Metadata {
     }
 
     /**
-     * Sets the deadline from a {@code grpc-timeout} value. Returns false if the value is malformed (spec wire.md §8.5).
+     * Sets the timeout from a {@code grpc-timeout} value. Returns false if the value is malformed (spec wire.md §8.5).
      */
     public boolean addTimeout(String timeout) {
         long nanos = parseTimeoutNanos(timeout);
-        setDeadlineAfter(nanos);
+        setTimeoutNanos(nanos);
         return nanos != MALFORMED;
     }
 
@@ -76,23 +77,36 @@ public final class Metadata {
         json = true;
     }
 
-    /** Sets the deadline of the call, counted from now. */
-    public void setDeadlineAfter(long nanos) {
-        deadlineNanos = Math.max(1, System.nanoTime() + Math.min(nanos, MAX_TIMEOUT_NANOS));
+    /** Sets the time that the call may take. */
+    public void setTimeoutNanos(long nanos) {
+        timeoutNanos = Math.min(nanos, MAX_TIMEOUT_NANOS);
+    }
+
+    /** Returns the time that the call may take; negative if there is no limit. */
+    public long timeoutNanos() {
+        return timeoutNanos;
+    }
+
+    /** Returns the field {@code token}, or else {@code authorization}, or else null. */
+    public @Nullable String token() {
+        return token != null ? token : authorization;
+    }
+
+    /** Returns the caller that sent this metadata with the request. */
+    public Caller caller(HttpRequest request) {
+        var tls = request.getAttribute(AttributeKeys.sslSession).map(SslSessionInfo::getSession);
+        return caller(Exchanges.origin(request), tls.orElse(null));
     }
 
     /**
-     * Returns the caller that sent this metadata with the request. Time in the transport's queues counts toward its
-     * deadline.
+     * Returns the caller that sent this metadata. Its deadline is counted from now, less the time that the request has
+     * waited in the transport's queues.
+     *
+     * @param session null without TLS
      */
-    public Caller caller(HttpRequest request) {
-        var credential = token != null ? token : authorization;
-        var tls = gateway
-                ? null
-                : request.getAttribute(AttributeKeys.sslSession)
-                        .map(SslSessionInfo::getSession)
-                        .orElse(null);
-        var origin = Exchanges.origin(request);
+    public Caller caller(Caller.Origin origin, @Nullable SSLSession session) {
+        var credential = token();
+        var tls = gateway ? null : session;
         if (credential != null && credential.startsWith(BEARER)) {
             credential = credential.substring(BEARER.length()); // spec A-18
         }
@@ -104,7 +118,7 @@ public final class Metadata {
                 version,
                 traceParent,
                 requestId,
-                deadlineNanos == 0 ? 0 : Math.max(1, deadlineNanos - origin.queuedNanos()),
+                timeoutNanos < 0 ? 0 : Math.max(1, System.nanoTime() + timeoutNanos - origin.queuedNanos()),
                 put);
     }
 

@@ -2,14 +2,13 @@ package io.actd.grpc.call;
 
 import com.google.common.collect.ImmutableList;
 import io.actd.persistence.mvcc.read.Encoding;
-import io.actd.requests.PushStage;
 import io.actd.requests.ResponseSink;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -19,7 +18,6 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 
 /**
  * The body of a response that is produced while it is sent. It writes straight into the buffers of its connection,
@@ -73,35 +71,9 @@ public interface StreamedBody {
                         : response.entity().getDataBytes().map(ChunkStreamPart::create)));
     }
 
-    /** Returns the response with this body. Its entity is only a placeholder until {@link #intoEntity}. */
+    /** Returns the response with this body. Its entity is only a placeholder. */
     static HttpResponse attach(HttpResponse response, ContentType type, StreamedBody body) {
-        return response.withEntity(chunked(type, Source.never())).addAttribute(ATTRIBUTE, body);
-    }
-
-    /** Moves an attached body into the entity of its response, so that any pekko-http server can send it. */
-    static HttpResponse intoEntity(HttpResponse response) {
-        var body = response.getAttribute(ATTRIBUTE);
-        if (body.isEmpty()) return response;
-        var chunks = Source.fromMaterializer((materializer, attributes) -> chunks(body.get(), materializer));
-        return response.withEntity(chunked(response.entity().getContentType(), chunks));
-    }
-
-    @SuppressWarnings("unchecked") // each type of the Java API is implemented by the Scala type of the same name
-    private static HttpEntity.Chunked chunked(ContentType type, Source<ChunkStreamPart, ?> chunks) {
-        return new HttpEntity.Chunked(
-                (org.apache.pekko.http.scaladsl.model.ContentType) type,
-                ((Source<HttpEntity.ChunkStreamPart, Object>) (Source<?, ?>) chunks).asScala());
-    }
-
-    private static Source<ChunkStreamPart, ?> chunks(StreamedBody body, Materializer materializer) {
-        var written = new PushStage<ChunkStreamPart>();
-        ResponseSink sink = (bytes, remainingBytes) -> bytes.length() == 0
-                ? CompletableFuture.completedFuture(null)
-                : written.offer(List.of(ChunkStreamPart.create(ByteString.fromArrayUnsafe(bytes.toByteArray()))));
-        var closed = new CompletableFuture<Void>();
-        return Source.completionStage(body.writeTo(new Target(sink, closed, materializer)))
-                .map(trailers -> ChunkStreamPart.createLast("", trailers))
-                .via(written)
-                .watchTermination((none, ended) -> ended.whenComplete((done, failure) -> closed.complete(null)));
+        return response.withEntity(HttpEntities.createChunked(type, Source.never()))
+                .addAttribute(ATTRIBUTE, body);
     }
 }

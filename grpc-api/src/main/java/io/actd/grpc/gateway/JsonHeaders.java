@@ -63,7 +63,7 @@ record JsonHeaders(Caller caller, boolean trailers) {
         try {
             if (unit == null) throw new NumberFormatException();
             long amount = Long.parseLong(text, 0, digits, 10);
-            if (amount != 0) metadata.setDeadlineAfter(Math.max(0, unit.toNanos(amount)));
+            if (amount != 0) metadata.setTimeoutNanos(Math.max(0, unit.toNanos(amount)));
         } catch (NumberFormatException e) {
             throw invalid("invalid grpc-timeout: " + text);
         }

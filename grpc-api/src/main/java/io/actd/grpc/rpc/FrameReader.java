@@ -2,7 +2,6 @@ package io.actd.grpc.rpc;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.actd.grpc.call.ChunkReader;
-import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.limit.RequestBuffer;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -19,8 +18,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +35,7 @@ final class FrameReader<T> {
      * @param decoder runs what would take too long on an event loop
      * @param timeout for the rest of a message, or of a unary request
      */
-    record Context(RequestProcessor processor, Materializer materializer, Executor decoder, Duration timeout) {}
+    record Context(RequestProcessor processor, Executor decoder, Duration timeout) {}
 
     /**
      * What a body may contain.
@@ -82,12 +79,12 @@ final class FrameReader<T> {
      *
      * @param decode gets one uncompressed frame, and may throw {@link RpcException}
      */
-    FrameReader(Context context, HttpRequest request, Format format, Function<ByteString, T> decode) {
+    FrameReader(Context context, GrpcRequest request, Format format, Function<ByteString, T> decode) {
         this.context = context;
         this.format = format;
         this.decode = decode;
-        this.chunks = ChunkReader.of(request, context.materializer);
-        var origin = Exchanges.origin(request);
+        this.chunks = request.chunks();
+        var origin = request.origin();
         this.client = Objects.requireNonNullElse(origin.address(), "");
         var memory = Objects.requireNonNullElse(origin.memory(), context.processor.memory());
         var budget = MemoryBudgets.Budget.REQUESTS;

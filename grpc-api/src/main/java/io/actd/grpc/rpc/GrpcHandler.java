@@ -3,8 +3,6 @@ package io.actd.grpc.rpc;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.Message;
-import io.actd.grpc.call.ChunkReader;
-import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.limit.BodyReader;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -19,12 +17,12 @@ import io.actd.protocol.extension.Extension;
 import io.actd.protocol.health.Health;
 import io.actd.protocol.health.HealthHandlerFactory;
 import io.actd.protocol.lock.Lock;
+import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.PullSource;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
-import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.service.RpcMethods;
 import java.util.List;
 import java.util.Objects;
@@ -37,15 +35,15 @@ import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.grpc.ServiceDescription;
 import org.apache.pekko.grpc.javadsl.ServerReflection;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.scaladsl.model.HttpEntity;
-import org.apache.pekko.http.scaladsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.util.ByteString;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the method of a gRPC request, enforces the limits on its messages, and passes them to the
@@ -85,8 +83,7 @@ public final class GrpcHandler {
     private final Marshalling marshalling;
 
     /** Created on first use, because it loads many classes. */
-    private final Supplier<Function<org.apache.pekko.http.javadsl.model.HttpRequest, CompletionStage<HttpResponse>>>
-            reflection;
+    private final Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> reflection;
 
     /**
      * Creates the handler, and registers the counters of all methods.
@@ -103,16 +100,12 @@ public final class GrpcHandler {
         this.materializer = materializer;
         this.inflater = materializer.system().dispatchers().lookup("actd.lists-dispatcher");
 
-        this.readers = new FrameReader.Context(processor, materializer, inflater, BodyReader.timeout(processor));
+        this.readers = new FrameReader.Context(processor, inflater, BodyReader.timeout(processor));
         this.marshalling = new Marshalling(materializer);
         this.reflection = Suppliers.memoize(() -> ServerReflection.create(SERVICES, materializer.system()));
         for (var service : SERVICES) {
             service.descriptor().getServices().forEach(each -> each.getMethods().forEach(processor::counters));
         }
-    }
-
-    private ClientMemory memory(HttpRequest request) {
-        return Objects.requireNonNullElse(Exchanges.origin(request).memory(), processor.memory());
     }
 
     /** Returns whether the path names a method, whatever the content type says. */
@@ -122,52 +115,50 @@ public final class GrpcHandler {
     }
 
     /** Serves a gRPC request. Never throws, and the stage never fails. */
-    public CompletionStage<HttpResponse> handle(HttpRequest request) {
+    public CompletionStage<HttpResponse> handle(GrpcRequest request) {
         try {
-            var method = request.getAttribute(Exchanges.METHOD);
-            return method.isPresent() ? serve(method.get(), request) : route(request);
+            var method = request.method();
+            return method != null ? serve(method, request) : serveOther(request);
         } catch (RuntimeException | StackOverflowError failure) {
-            if (!(request.entity() instanceof HttpEntity.Strict)) request.discardEntityBytes(materializer);
             return CompletableFuture.completedFuture(GrpcResponses.failed(failure));
         }
     }
 
-    private CompletionStage<HttpResponse> route(HttpRequest request) {
-        var path = request.uri().path();
-        var names = ImmutableList.copyOf(request.getUri().pathSegments());
-        if (names.size() != 2 || path.length() != 4) throw unknown("malformed method name: \"" + path + "\"");
-        var serviceName = names.get(0);
-        var methodName = names.get(1);
+    /** Serves health and reflection, and rejects all other names with the texts of grpc-go. */
+    private CompletionStage<HttpResponse> serveOther(GrpcRequest request) {
+        var name = request.name();
+        int slash = name.lastIndexOf('/');
+        if (slash <= 1 || slash == name.length() - 1 || name.charAt(0) != '/') {
+            throw unknown("malformed method name: \"" + name + "\"");
+        }
+        var serviceName = name.substring(1, slash);
+        var methodName = name.substring(slash + 1);
         if (serviceName.equals(REFLECTION) && methodName.equals("ServerReflectionInfo")) return reflect(request);
-        if (serviceName.equals(Health.name)) return health(request);
-        var service = methods.of(serviceName);
-        if (service.isEmpty()) throw unknown("unknown service " + serviceName);
-        var method = service.get(methodName);
-        if (method == null) throw unknown("unknown method " + methodName + " for service " + serviceName);
-        return serve(method, request);
+        if (serviceName.equals(Health.name)) return health(request, methodName);
+        if (methods.of(serviceName).isEmpty()) throw unknown("unknown service " + serviceName);
+        throw unknown("unknown method " + methodName + " for service " + serviceName);
     }
 
-    private CompletionStage<HttpResponse> serve(RpcMethod<?> method, HttpRequest request) {
-        var headers = GrpcHeaders.of(request);
+    private CompletionStage<HttpResponse> serve(RpcMethod<?> method, GrpcRequest request) {
+        var caller = request.caller();
         if (method.descriptor().isServerStreaming()) {
-            return CompletableFuture.completedFuture(stream(method, request, headers));
+            return CompletableFuture.completedFuture(stream(method, request, caller));
         }
-        var body = completeBody(request);
-        var response = body != null && headers.encoding().equals(GrpcHeaders.IDENTITY)
-                ? unary(method, FrameValidator.single(body, GrpcHeaders.IDENTITY, maxBytes), headers)
-                : collect(request, headers.encoding()).thenCompose(frame -> unary(method, frame, headers));
+        var body = request.completeBody();
+        var response = body != null && request.headers().encoding().equals(GrpcHeaders.IDENTITY)
+                ? unary(method, FrameValidator.single(body, GrpcHeaders.IDENTITY, maxBytes), caller)
+                : collect(request).thenCompose(frame -> unary(method, frame, caller));
         return response.exceptionally(GrpcResponses::failed);
     }
 
     private <Q extends Message> CompletionStage<HttpResponse> unary(
-            RpcMethod<Q> method, ByteString frame, GrpcHeaders headers) {
-        var request = marshalling.unmarshal(frame, method.parser());
-        return processor.serve(method, request, headers.caller(), marshalling::marshal);
+            RpcMethod<Q> method, ByteString frame, Caller caller) {
+        return processor.serve(method, marshalling.unmarshal(frame, method.parser()), caller, marshalling::marshal);
     }
 
-    private <Q extends Message> HttpResponse stream(RpcMethod<Q> method, HttpRequest request, GrpcHeaders headers) {
-        var call = processor.open(method, headers.caller());
-        var format = new FrameReader.Format(headers.encoding(), maxBytes, false);
+    private <Q extends Message> HttpResponse stream(RpcMethod<Q> method, GrpcRequest request, Caller caller) {
+        var call = processor.open(method, caller);
+        var format = new FrameReader.Format(request.headers().encoding(), maxBytes, false);
         var requests =
                 new FrameReader<>(readers, request, format, frame -> marshalling.unmarshal(frame, method.parser()));
         // Watch events and the pages of a range are encoded already. pekko-grpc marshals all other messages.
@@ -184,22 +175,23 @@ public final class GrpcHandler {
         shutdown.shutdown();
     }
 
-    private CompletionStage<HttpResponse> health(HttpRequest request) {
-        var service = new GrpcHealthService(processor, GrpcHeaders.of(request).caller(), serving, shutdown);
+    private CompletionStage<HttpResponse> health(GrpcRequest request, String methodName) {
+        var service = new GrpcHealthService(processor, request.caller(), serving, shutdown);
         return generated(
                 request,
+                Uri.EMPTY.addPathSegment(Health.name).addPathSegment(methodName),
                 true,
                 () -> HealthHandlerFactory.partial(
                         service, Health.name, materializer, Marshalling.ERRORS, materializer.system()));
     }
 
-    private CompletionStage<HttpResponse> reflect(HttpRequest request) {
-        if (Exchanges.origin(request).lifetime() != null) {
-            var held = memory(request).of(MemoryBudgets.Budget.REPLIES).reserve();
-            if (!held.tryResize(REFLECTION_STREAM_BYTES)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
-            Exchanges.onClose(request, held::close);
-        }
-        return generated(request, false, reflection);
+    private CompletionStage<HttpResponse> reflect(GrpcRequest request) {
+        var caller = request.caller();
+        var held =
+                caller.memory(MemoryBudgets.Budget.REPLIES, processor.memory()).reserve();
+        if (!held.tryResize(REFLECTION_STREAM_BYTES)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+        Objects.requireNonNull(caller.origin().lifetime()).closed().thenRun(held::close);
+        return generated(request, Uri.create(request.name()), false, reflection);
     }
 
     /**
@@ -207,17 +199,18 @@ public final class GrpcHandler {
      * converted, because it logs foreign exception types as errors.
      */
     private CompletionStage<HttpResponse> generated(
-            HttpRequest request,
+            GrpcRequest request,
+            Uri path,
             boolean unary,
-            Supplier<Function<org.apache.pekko.http.javadsl.model.HttpRequest, CompletionStage<HttpResponse>>>
-                    handler) {
-        var format = new FrameReader.Format(GrpcHeaders.of(request).encoding(), MAX_GENERATED_REQUEST_BYTES, unary);
+            Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> handler) {
+        var format = new FrameReader.Format(request.headers().encoding(), MAX_GENERATED_REQUEST_BYTES, unary);
         var reader = CompletableFuture.completedFuture(new FrameReader<>(readers, request, format, frame -> frame));
         var frames = PullSource.<FrameReader<ByteString>, ByteString>of(
                         () -> reader, FrameReader::read, FrameReader::close)
                 .mapError(RpcException.class, e -> new GrpcServiceException(Marshalling.status(e)));
-        var checked = org.apache.pekko.http.javadsl.model.HttpRequest.POST(
-                        request.getUri().path())
+        var checked = HttpRequest.create()
+                .withMethod(HttpMethods.POST)
+                .withUri(path)
                 .withEntity(HttpEntities.createChunked(GrpcResponses.GRPC, frames));
         return CompletableFuture.supplyAsync(handler, materializer.executionContext())
                 .<HttpResponse>thenCompose(created -> {
@@ -231,8 +224,9 @@ public final class GrpcHandler {
     }
 
     /** Returns the uncompressed frame of a unary request that is compressed or incomplete. */
-    private CompletionStage<ByteString> collect(HttpRequest request, String encoding) {
-        var body = completeBody(request);
+    private CompletionStage<ByteString> collect(GrpcRequest request) {
+        var body = request.completeBody();
+        var encoding = request.headers().encoding();
         // A few bytes can take milliseconds to decompress, which must not block the event loop.
         if (body != null) {
             return CompletableFuture.supplyAsync(() -> FrameValidator.single(body, encoding, maxBytes), inflater);
@@ -242,14 +236,6 @@ public final class GrpcHandler {
         return frames.read()
                 .thenCompose(first -> frames.read().thenApply(none -> first.orElse(ByteString.emptyByteString())))
                 .thenApplyAsync(frame -> FrameValidator.single(frame, GrpcHeaders.IDENTITY, maxBytes), inflater);
-    }
-
-    /** Returns the body if all of it has arrived, and otherwise null. */
-    private static @Nullable ByteString completeBody(HttpRequest request) {
-        return request.entity() instanceof HttpEntity.Strict strict
-                        && request.getAttribute(ChunkReader.ATTRIBUTE).isEmpty()
-                ? strict.data()
-                : null;
     }
 
     private static RpcException unknown(String text) {

@@ -4,43 +4,59 @@ import io.actd.grpc.call.Metadata;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
-import org.apache.pekko.http.scaladsl.model.HttpHeader;
-import org.apache.pekko.http.scaladsl.model.HttpRequest;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata of a gRPC request, read in one pass.
- *
- * @param encoding {@code grpc-encoding}: {@code identity}, also if absent, or {@code gzip}
+ * The header fields that gRPC and etcd know. The transport adds each field once, when it arrives. It then admits the
+ * request by them, and the {@link GrpcHandler} serves it. Not thread-safe.
  */
-record GrpcHeaders(Caller caller, String encoding) {
+public final class GrpcHeaders {
     static final String IDENTITY = "identity";
     static final String GZIP = "gzip";
 
+    private final Metadata metadata = new Metadata();
+    private String encoding = IDENTITY;
+    private @Nullable String malformedTimeout;
+
     /**
-     * Reads the metadata of a gRPC request.
+     * Adds a field. An invalid value fails only the call.
+     *
+     * @param name in lower case; unknown names are ignored
+     */
+    public void add(String name, String value) {
+        switch (name) {
+            case "grpc-encoding" -> encoding = value;
+            case "grpc-timeout" -> {
+                if (!metadata.addTimeout(value) && malformedTimeout == null) malformedTimeout = value;
+            }
+            default -> metadata.add(name, value);
+        }
+    }
+
+    /** Returns the token and the timeout, among others. */
+    public Metadata metadata() {
+        return metadata;
+    }
+
+    /** Returns {@code grpc-encoding}, or {@code identity} if it is absent. */
+    String encoding() {
+        return encoding;
+    }
+
+    /**
+     * Returns the caller that has sent these fields.
      *
      * @throws RpcException if the timeout is malformed, or the encoding is not supported (spec LM-2)
      */
-    static GrpcHeaders of(HttpRequest request) {
-        var headers = request.headers();
-        var metadata = new Metadata();
-        String encoding = IDENTITY;
-        for (int i = 0, n = headers.length(); i < n; i++) {
-            HttpHeader header = headers.apply(i);
-            switch (header.lowercaseName()) {
-                case "grpc-encoding" -> encoding = header.value();
-                case "grpc-timeout" -> {
-                    if (!metadata.addTimeout(header.value())) {
-                        throw new RpcException(GrpcStatus.internal("malformed grpc-timeout: " + header.value()));
-                    }
-                }
-                default -> metadata.add(header.lowercaseName(), header.value());
-            }
+    Caller caller(Caller.Origin origin, @Nullable SSLSession tls) {
+        if (malformedTimeout != null) {
+            throw new RpcException(GrpcStatus.internal("malformed grpc-timeout: " + malformedTimeout));
         }
         if (!encoding.equals(IDENTITY) && !encoding.equals(GZIP)) {
             throw new RpcException(GrpcStatus.unimplemented(
                     "grpc: Decompressor is not installed for grpc-encoding \"" + encoding + "\""));
         }
-        return new GrpcHeaders(metadata.caller(request), encoding);
+        return metadata.caller(origin, tls);
     }
 }

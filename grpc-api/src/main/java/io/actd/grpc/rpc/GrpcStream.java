@@ -1,6 +1,5 @@
 package io.actd.grpc.rpc;
 
-import com.google.common.collect.Lists;
 import io.actd.grpc.call.StreamedBody;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.ResponseWriter;
@@ -19,16 +18,16 @@ final class GrpcStream<Q> implements StreamTransport<Q> {
     final CompletableFuture<Void> result = new CompletableFuture<>();
 
     private final FrameReader<Q> requests;
-    private final UnaryOperator<ResponseBody> marshal;
+    private final UnaryOperator<List<ResponseBody>> marshal;
     private final StreamedBody.Target target;
     private final ResponseWriter responses;
 
     /**
      * Creates the transport of a call whose response has begun.
      *
-     * @param marshal is applied to each response before it is written
+     * @param marshal is applied to each batch of responses before it is written
      */
-    GrpcStream(FrameReader<Q> requests, UnaryOperator<ResponseBody> marshal, StreamedBody.Target target) {
+    GrpcStream(FrameReader<Q> requests, UnaryOperator<List<ResponseBody>> marshal, StreamedBody.Target target) {
         this.requests = requests;
         this.marshal = marshal;
         this.target = target;
@@ -43,7 +42,7 @@ final class GrpcStream<Q> implements StreamTransport<Q> {
 
     @Override
     public CompletableFuture<Void> write(List<ResponseBody> batch) {
-        return responses.write(List.copyOf(Lists.transform(batch, marshal::apply)));
+        return responses.write(marshal.apply(batch));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.actd.requests.ResponseFormat;
 import io.actd.requests.RpcException;
 import io.grpc.Status;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
@@ -124,10 +125,14 @@ final class Marshalling {
         return GrpcMarshalling.marshal(message, RESPONSES, writer, materializer.system(), ERRORS);
     }
 
-    /** Returns a message of a stream together with its frame. */
-    ResponseBody marshalStreamed(ResponseBody body) {
-        var response = marshal(body.message());
-        return new Marshalled(body.message(), ((HttpEntity.Strict) response.entity()).data());
+    /** Returns the messages of a stream together with their frames. */
+    List<ResponseBody> marshalStreamed(List<ResponseBody> batch) {
+        var marshalled = new ArrayList<ResponseBody>(batch.size());
+        for (var body : batch) {
+            var response = marshal(body.message());
+            marshalled.add(new Marshalled(body.message(), ((HttpEntity.Strict) response.entity()).data()));
+        }
+        return marshalled;
     }
 
     private record Marshalled(Message message, ByteString frame) implements ResponseBody {

@@ -1,7 +1,6 @@
 package io.actd.grpc.transport;
 
 import com.google.common.primitives.Longs;
-import io.actd.grpc.call.Metadata;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.requests.Call;
@@ -95,7 +94,7 @@ final class Admission implements Requester {
         this.memory = share.reserve();
         this.loopNanos = exchange.unreadNanos();
         this.sinceNanos = System.nanoTime() - loopNanos;
-        this.timeoutNanos = Metadata.parseTimeoutNanos(Objects.requireNonNullElse(head.field("grpc-timeout"), ""));
+        this.timeoutNanos = head.timeoutNanos();
     }
 
     boolean isUnary() {

@@ -115,6 +115,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     private boolean stallCheckScheduled;
 
     private HttpRequest template;
+    private @Nullable SSLSession tls;
     private long overloadedUntilNanos = System.nanoTime();
     private long rejectedTimeoutNanos;
     private boolean inTurn;
@@ -153,6 +154,12 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** Returns a request with the attributes of this connection. Unlike headers, a client cannot forge them. */
     HttpRequest template() {
         return template;
+    }
+
+    /** Returns the TLS session; null without TLS. */
+    @Nullable
+    SSLSession tls() {
+        return tls;
     }
 
     static Client addressOf(Channel channel) {
@@ -213,6 +220,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     void onHandshake(SSLSession session) {
+        tls = session;
         template = template.addAttribute(AttributeKeys.sslSession, SslSessionInfo.create(session));
     }
 

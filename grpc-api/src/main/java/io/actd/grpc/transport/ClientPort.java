@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.RateLimiter;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.transport.EventLoops;
 import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Limit;
@@ -50,6 +51,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
+import org.jspecify.annotations.Nullable;
 
 /** A listening socket with its connections and threads. It closes with the actor system at the latest. Thread-safe. */
 public final class ClientPort {
@@ -74,8 +76,25 @@ public final class ClientPort {
         SHUTDOWN
     }
 
+    /**
+     * What serves the requests of a port. The handlers run on an event loop, and must not block, throw or fail.
+     *
+     * @param http gets every request that {@code grpc} does not get
+     * @param grpc null if the port serves no gRPC
+     */
+    public record Handlers(
+            Function<HttpRequest, CompletionStage<HttpResponse>> http,
+            @Nullable GrpcHandler grpc,
+            RequestClassifier classifier) {
+        /** Returns the handlers of a port without the API. */
+        public static Handlers ofHttp(Function<HttpRequest, CompletionStage<HttpResponse>> http) {
+            return new Handlers(http, null, RequestClassifier.BY_ADDRESS);
+        }
+    }
+
     final ListenEndpoint endpoint;
-    final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
+    final Function<HttpRequest, CompletionStage<HttpResponse>> httpHandler;
+    final @Nullable GrpcHandler grpcHandler;
     final PortSettings settings;
     final ClientMemory memory;
     final MemoryBudgets.Pool connectionMemory;
@@ -107,24 +126,23 @@ public final class ClientPort {
     /**
      * Binds the address and begins to serve.
      *
-     * @param handler runs on an event loop; must not block, throw or fail
      * @throws IOException if the address cannot be bound
      */
     public ClientPort(
             ListenEndpoint endpoint,
-            Function<HttpRequest, CompletionStage<HttpResponse>> handler,
-            RequestClassifier classifier,
+            Handlers handlers,
             ActorSystem<?> system,
             ApiConfig config,
             ClientMemory memory,
             LimitReporter limits)
             throws IOException {
         this.endpoint = endpoint;
-        this.handler = handler;
+        this.httpHandler = handlers.http;
+        this.grpcHandler = handlers.grpc;
         this.connectionMemory = memory.total(MemoryBudgets.Budget.CONNECTIONS);
         var systemConfig = system.settings().config();
         this.settings = new PortSettings(systemConfig, config.connections(), connectionMemory.limitBytes());
-        this.classifier = classifier;
+        this.classifier = handlers.classifier;
         this.decoder = system.dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
         this.handshakes = new FairPool(THREADS, system.dispatchers().lookup(TLS_DISPATCHER), Clock.system());
         this.connectionLimit = new ConnectionLimit(

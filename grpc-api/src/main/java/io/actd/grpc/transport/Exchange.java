@@ -1,8 +1,8 @@
 package io.actd.grpc.transport;
 
-import io.actd.grpc.call.ChunkReader;
 import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.gateway.JsonWriter;
+import io.actd.grpc.rpc.GrpcRequest;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.requests.Caller;
@@ -15,18 +15,17 @@ import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.DateFormatter;
 import java.util.Date;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
-import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RequestEntity;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
 
@@ -256,10 +255,11 @@ abstract class Exchange {
     private void callHandler(Admission admitted, boolean large) {
         var origin = connection.origin(admitted.sender, lifetime.afterQueuing(admitted.queuedNanos()));
         try {
-            var request = request(admitted, origin);
+            var handler = admitted.head.isGrpc() ? grpcCall(admitted, origin) : httpCall(admitted, origin);
             var response = large
-                    ? callOffLoop(request)
-                    : connection.port.handler.apply(request).toCompletableFuture();
+                    ? CompletableFuture.supplyAsync(handler, connection.port.decoder)
+                            .thenCompose(Function.identity())
+                    : handler.get().toCompletableFuture();
             if (response.isDone()) {
                 lifetime.releaseAdmitted();
                 respond(response.join());
@@ -274,19 +274,25 @@ abstract class Exchange {
         }
     }
 
-    /** Builds the request. A gRPC handler reads an incomplete body directly, so that of an RPC needs no entity. */
-    private HttpRequest request(Admission admitted, Caller.Origin origin) throws RequestHead.RejectedException {
-        var head = admitted.head;
-        if (!head.isGrpc() || body.isStrict()) return head.toRequest(template(), origin, admitted.route, body::entity);
-        Function<ContentType, RequestEntity> entity = admitted.route.grpcUri() == null
-                ? body::entity
-                : type -> HttpEntities.create(type, ByteString.emptyByteString());
-        return head.toRequest(template(), origin, admitted.route, entity).addAttribute(ChunkReader.ATTRIBUTE, body);
+    private Supplier<CompletionStage<HttpResponse>> grpcCall(Admission admitted, Caller.Origin origin)
+            throws RequestHead.RejectedException {
+        var handler = Objects.requireNonNull(connection.port.grpcHandler);
+        var method = admitted.route.isGrpcName() ? admitted.route.method() : null;
+        var request = new GrpcRequest(
+                admitted.head.path(),
+                method,
+                admitted.head.grpcHeaders(),
+                origin,
+                connection.tls(),
+                admitted.isUnary() ? body.takeIfComplete() : null,
+                body);
+        return () -> handler.handle(request);
     }
 
-    private CompletableFuture<HttpResponse> callOffLoop(HttpRequest request) {
-        return CompletableFuture.supplyAsync(() -> connection.port.handler.apply(request), connection.port.decoder)
-                .thenCompose(response -> response);
+    private Supplier<CompletionStage<HttpResponse>> httpCall(Admission admitted, Caller.Origin origin)
+            throws RequestHead.RejectedException {
+        var request = admitted.head.toRequest(template(), origin, body::entity);
+        return () -> connection.port.httpHandler.apply(request);
     }
 
     private void endAdmission() {

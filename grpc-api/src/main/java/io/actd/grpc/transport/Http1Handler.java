@@ -198,9 +198,18 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static RequestHead head(HttpRequest request, List<String> hosts) {
+    /**
+     * Only a call for the status may be gRPC over HTTP/1.1. gRPC needs trailers for its own status. A web page cannot
+     * ask for them, so it cannot evade the checks of the HTTP endpoints.
+     */
+    private RequestHead head(HttpRequest request, List<String> hosts) {
+        var headers = request.headers();
+        boolean mayBeGrpc = connection.port.grpcHandler != null
+                && connection.port.endpoint.gate().servesGrpcOverHttp1(request.uri())
+                && "trailers".equals(headers.get(HttpHeaderNames.TE));
         var host = hosts.isEmpty() ? null : hosts.getFirst();
-        return new RequestHead(request.method().name(), request.uri(), host, request.headers());
+        var type = headers.get(HttpHeaderNames.CONTENT_TYPE);
+        return new RequestHead(request.method().name(), request.uri(), host, type, mayBeGrpc, headers);
     }
 
     @Override

@@ -82,7 +82,13 @@ final class Http2Exchange extends Exchange {
             connection.reportExceeded(Limit.METADATA);
             reset(PROTOCOL_ERROR);
         } else {
-            open(new RequestHead(headers.method().toString(), headers.path().toString(), headers.authority(), headers));
+            open(new RequestHead(
+                    headers.method().toString(),
+                    headers.path().toString(),
+                    headers.authority(),
+                    headers.get(HttpHeaderNames.CONTENT_TYPE),
+                    connection.port.grpcHandler != null,
+                    headers));
         }
         return !isClosed();
     }

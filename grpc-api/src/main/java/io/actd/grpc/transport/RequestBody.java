@@ -168,9 +168,10 @@ final class RequestBody implements ChunkReader {
         return fits;
     }
 
-    /** Returns whether the {@link #entity} is strict. */
-    boolean isStrict() {
-        return complete && failure == null;
+    /** Removes and returns the body if all of it has arrived, and otherwise returns null. */
+    @Nullable
+    ByteString takeIfComplete() {
+        return complete && failure == null ? take() : null;
     }
 
     /** Returns the body as a strict entity if it is complete, and otherwise as a stream. */

@@ -16,13 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.Uri;
 import org.jspecify.annotations.Nullable;
 
 /** Tells from the head of a request how to queue it, and whose memory it uses. Thread-safe. */
 public final class RequestClassifier {
     /** For a port without the API: clients are addresses, and handlers read their own bodies. */
-    public static final RequestClassifier BY_ADDRESS = new RequestClassifier();
+    static final RequestClassifier BY_ADDRESS = new RequestClassifier();
 
     /**
      * What is known about all requests with one path.
@@ -30,16 +29,16 @@ public final class RequestClassifier {
      * @param maxBodyBytes up to this size the body is collected before the handler gets it; 0 if it is a stream
      * @param mayWrite whether the path is that of an RPC which usually goes through the log
      * @param method null unless the path is that of an RPC
-     * @param grpcUri null unless the path is the gRPC name of the method
+     * @param isGrpcName whether the path is the gRPC name of the method, and not its path in the JSON gateway
      */
     record Route(
             Priority priority,
             long maxBodyBytes,
             boolean mayWrite,
             @Nullable RpcMethod<?> method,
-            @Nullable Uri grpcUri) {
+            boolean isGrpcName) {
         Route(Priority priority, long maxBodyBytes) {
-            this(priority, maxBodyBytes, false, null, null);
+            this(priority, maxBodyBytes, false, null, false);
         }
 
         /** Returns whether the client sends messages for as long as the call is open, as for a watch. */
@@ -70,22 +69,21 @@ public final class RequestClassifier {
         this.put = new Route(Priority.NORMAL, maxBytes);
         this.processor = processor;
         for (var method : methods.all()) {
-            var path = method.grpcPath();
-            routes.put(path, route(method, FrameValidator.PREFIX_BYTES + maxBytes, RequestHead.grpcUri(path)));
+            routes.put(method.grpcPath(), route(method, FrameValidator.PREFIX_BYTES + maxBytes, true));
         }
         methods.byJsonPath()
-                .forEach((path, method) -> routes.put(path, route(method, maxBytes / 3 * 4, null))); // base64
+                .forEach((path, method) -> routes.put(path, route(method, maxBytes / 3 * 4, false))); // base64
         for (var path :
                 List.of("/health", "/livez", "/readyz", "/metrics", "/version", "/grpc.health.v1.Health/Check")) {
             routes.put(path, new Route(Priority.STATUS, 0));
         }
     }
 
-    private static Route route(RpcMethod<?> method, long maxBodyBytes, @Nullable Uri grpcUri) {
+    private static Route route(RpcMethod<?> method, long maxBodyBytes, boolean isGrpcName) {
         var policy = method.defaultPolicy();
         boolean mayWrite = policy.idempotence() != Idempotence.READ_ONLY || method.prototype() instanceof TxnRequest;
         long collectedBytes = method.descriptor().isServerStreaming() ? 0 : maxBodyBytes;
-        return new Route(policy.priority(), collectedBytes, mayWrite, method, grpcUri);
+        return new Route(policy.priority(), collectedBytes, mayWrite, method, isGrpcName);
     }
 
     Route route(RequestHead head) {

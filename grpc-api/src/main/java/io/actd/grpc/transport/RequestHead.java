@@ -2,12 +2,14 @@ package io.actd.grpc.transport;
 
 import com.google.common.base.CharMatcher;
 import io.actd.grpc.call.Exchanges;
+import io.actd.grpc.rpc.GrpcHeaders;
 import io.actd.grpc.rpc.GrpcResponses;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map.Entry;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
@@ -21,15 +23,11 @@ import org.apache.pekko.http.javadsl.model.RequestEntity;
 import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
-import org.apache.pekko.http.scaladsl.model.AttributeKey;
 import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 import org.jspecify.annotations.Nullable;
-import scala.collection.immutable.Map;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The method, target and header fields of a request, and their conversion to pekko-http's model. Errors have grpc-go's
- * texts.
+ * The method, target and header fields of a request, and their conversion for its handler. Errors have grpc-go's texts.
  */
 final class RequestHead {
     /** Names, values and 32 bytes for each field (RFC 9113 §6.5.2). */
@@ -63,45 +61,66 @@ final class RequestHead {
     private final String method;
     private final String target;
     private final @Nullable CharSequence authority;
-    private final List<HttpHeader> headers = new ArrayList<>();
-    private String contentType = "";
+    private final String contentType;
     private final boolean isGrpc;
+    private final GrpcHeaders known = new GrpcHeaders();
+
+    /** Empty for a gRPC call, which needs only the {@link #known} fields. */
+    private final List<HttpHeader> headers = new ArrayList<>(0);
+
+    private int fieldCount;
     private int sizeBytes;
 
+    /**
+     * Reads the fields of a request, in one pass.
+     *
+     * @param contentType the first value of that field; null if there is none
+     * @param mayBeGrpc whether the port and the protocol serve this request as a gRPC call, if it has that content type
+     */
     RequestHead(
             String method,
             String target,
             @Nullable CharSequence authority,
+            @Nullable CharSequence contentType,
+            boolean mayBeGrpc,
             Iterable<? extends Entry<? extends CharSequence, ? extends CharSequence>> fields) {
         this.method = method;
         this.target = target;
         this.authority = authority;
+        this.contentType = contentType == null ? "" : contentType.toString();
+        this.isGrpc = mayBeGrpc && isGrpcType(this.contentType);
         this.sizeBytes = target.length();
         for (var field : fields) {
             sizeBytes += field.getKey().length() + field.getValue().length() + FIELD_BYTES;
-            if (field.getKey().charAt(0) == ':' || headers.size() > MAX_FIELDS) continue;
-            var name = field.getKey().toString();
-            if (!name.equalsIgnoreCase("content-type")) {
-                headers.add(RawHeader.create(name, field.getValue().toString()));
-            } else if (contentType.isEmpty()) {
-                contentType = field.getValue().toString();
-            }
+            if (field.getKey().charAt(0) == ':' || fieldCount > MAX_FIELDS) continue;
+            add(field.getKey().toString(), field.getValue().toString());
         }
-        this.isGrpc = contentType.startsWith(GRPC_TYPE)
-                && (contentType.length() == GRPC_TYPE.length()
-                        || "+;".indexOf(contentType.charAt(GRPC_TYPE.length())) >= 0);
+    }
+
+    private static boolean isGrpcType(String type) {
+        return type.startsWith(GRPC_TYPE)
+                && (type.length() == GRPC_TYPE.length() || "+;".indexOf(type.charAt(GRPC_TYPE.length())) >= 0);
+    }
+
+    private void add(String name, String value) {
+        var lowercaseName = name.toLowerCase(Locale.ROOT);
+        if (lowercaseName.equals("content-type")) return;
+        fieldCount++;
+        known.add(lowercaseName, value);
+        if (!isGrpc) headers.add(RawHeader.create(name, value));
     }
 
     int sizeBytes() {
         return sizeBytes;
     }
 
+    /** Returns the target without its query. That of a gRPC call is a name, which has none. */
     String path() {
-        int query = target.indexOf('?');
+        int query = isGrpc ? -1 : target.indexOf('?');
         return query < 0 ? target : target.substring(0, query);
     }
 
-    /** Returns the first value of a field, or null. */
+    /** Returns the first value of a field; null if it is absent, or if this is a gRPC call. */
     @Nullable
     String field(String name) {
         for (var header : headers) {
@@ -112,8 +131,12 @@ final class RequestHead {
 
     @Nullable
     String token() {
-        var token = field("token");
-        return token != null ? token : field("authorization");
+        return known.metadata().token();
+    }
+
+    /** Returns the time that the call may take; negative if there is no valid limit. */
+    long timeoutNanos() {
+        return known.metadata().timeoutNanos();
     }
 
     boolean isGet() {
@@ -134,24 +157,29 @@ final class RequestHead {
     }
 
     /**
-     * Builds the request for the handler.
+     * Returns the fields of a gRPC call.
+     *
+     * @throws RejectedException if there are too many, or the method is not POST
+     */
+    GrpcHeaders grpcHeaders() throws RejectedException {
+        if (fieldCount > MAX_FIELDS) throw tooLarge();
+        if (method.equals("POST")) return known;
+        var text = "Received a HEADERS frame with :method \"" + method + "\" which should be POST";
+        throw new RejectedException(405, GrpcStatus.internal(text));
+    }
+
+    /**
+     * Builds a request that is no gRPC call.
      *
      * @param template has the protocol and the attributes of the connection
      * @param body creates the entity of the given type
      * @throws RejectedException if it has too many fields or an unknown method, or is malformed
      */
-    HttpRequest toRequest(
-            HttpRequest template,
-            Caller.Origin origin,
-            RequestClassifier.Route route,
-            Function<ContentType, RequestEntity> body)
+    HttpRequest toRequest(HttpRequest template, Caller.Origin origin, Function<ContentType, RequestEntity> body)
             throws RejectedException {
-        if (headers.size() > MAX_FIELDS) throw tooLarge();
+        if (fieldCount > MAX_FIELDS) throw tooLarge();
         try {
-            if (isGrpc() && template.protocol().value().equals("HTTP/2.0")) {
-                return grpcRequest(template, origin, route, body);
-            }
-            var known = HttpMethods.lookup(method)
+            var httpMethod = HttpMethods.lookup(method)
                     .orElseThrow(() ->
                             new RejectedException(501, GrpcStatus.unimplemented("unknown HTTP method " + method)));
             if (CharMatcher.is('/').countIn(path()) > MAX_SEGMENTS) {
@@ -159,7 +187,7 @@ final class RequestHead {
             }
             headers.addFirst(RawRequestURI.create(target));
             return template.addAttribute(Exchanges.ORIGIN, origin)
-                    .withMethod(known)
+                    .withMethod(httpMethod)
                     .withUri(uri(template.getAttribute(AttributeKeys.sslSession).isPresent()))
                     .withHeaders(headers)
                     .withEntity(body.apply(parsedContentType()));
@@ -173,55 +201,6 @@ final class RequestHead {
 
     boolean isGrpc() {
         return isGrpc;
-    }
-
-    /** Builds a gRPC request. Uses Scala's constructor, because each method of the Java API would copy the request. */
-    @SuppressWarnings("unchecked") // each type of the Java API is implemented by the Scala type of the same name
-    private HttpRequest grpcRequest(
-            HttpRequest template,
-            Caller.Origin origin,
-            RequestClassifier.Route route,
-            Function<ContentType, RequestEntity> body)
-            throws RejectedException {
-        if (!method.equals("POST")) {
-            var text = "Received a HEADERS frame with :method \"" + method + "\" which should be POST";
-            throw new RejectedException(405, GrpcStatus.internal(text));
-        }
-        var connection = (org.apache.pekko.http.scaladsl.model.HttpRequest) template;
-        var attributes = with(connection.attributes(), Exchanges.ORIGIN, origin);
-        var uri = route.grpcUri();
-        if (uri != null && route.method() != null && target.indexOf('?') < 0) {
-            attributes = with(attributes, Exchanges.METHOD, route.method());
-        } else {
-            int slash = target.lastIndexOf('/');
-            if (slash <= 1 || slash == target.length() - 1 || target.charAt(0) != '/') {
-                throw new RejectedException(200, GrpcStatus.unimplemented("malformed method name: \"" + target + "\""));
-            }
-            uri = grpcUri(target);
-        }
-        return new org.apache.pekko.http.scaladsl.model.HttpRequest(
-                org.apache.pekko.http.scaladsl.model.HttpMethods.POST(),
-                uri.asScala(),
-                CollectionConverters.asScala((List<org.apache.pekko.http.scaladsl.model.HttpHeader>) (List<?>) headers)
-                        .toList(),
-                attributes,
-                (org.apache.pekko.http.scaladsl.model.RequestEntity) body.apply(GrpcResponses.GRPC),
-                connection.protocol());
-    }
-
-    @SuppressWarnings("unchecked") // Scala's signature loses the type of the map
-    private static Map<AttributeKey<?>, Object> with(
-            Map<AttributeKey<?>, ?> attributes, org.apache.pekko.http.javadsl.model.AttributeKey<?> key, Object value) {
-        return (Map<AttributeKey<?>, Object>) attributes.updated((AttributeKey<?>) key, value);
-    }
-
-    /**
-     * Returns the URI for the name of a gRPC method. In gRPC the path is the name {@code /service/method}, not a URL,
-     * and the authority is ignored.
-     */
-    static Uri grpcUri(String name) {
-        int slash = name.lastIndexOf('/');
-        return UNKNOWN_HOST.addPathSegment(name.substring(1, slash)).addPathSegment(name.substring(slash + 1));
     }
 
     private Uri uri(boolean secure) {

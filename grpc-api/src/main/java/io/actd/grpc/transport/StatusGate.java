@@ -91,7 +91,7 @@ public final class StatusGate {
     }
 
     /** Returns whether the gRPC method with this path is served over HTTP/1.1 now. */
-    public boolean servesGrpcOverHttp1(String path) {
+    boolean servesGrpcOverHttp1(String path) {
         return statusOnly && statusPaths.contains(path);
     }
 }

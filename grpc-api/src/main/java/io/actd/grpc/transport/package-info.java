@@ -1,7 +1,7 @@
 /**
- * Serves a handler of pekko-http's model on Netty (ADR 11). Netty implements HTTP/2, HTTP/1, WebSocket and TLS. This
- * package converts requests and responses, propagates backpressure and cancellation, and enforces the limits of a
- * connection.
+ * Serves gRPC calls, and a handler of pekko-http's model, on Netty (ADR 11). Netty implements HTTP/2, HTTP/1, WebSocket
+ * and TLS. This package converts requests and responses, propagates backpressure and cancellation, and enforces the
+ * limits of a connection.
  *
  * <pre>
  *   ClientPort → ClientConnection → [SslHandler]

@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcException;
 import java.nio.charset.StandardCharsets;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,13 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How the metadata of a call are read. */
 class HeadersTest {
     private static Caller read(String... namesAndValues) {
-        HttpRequest request = HttpRequest.POST("/");
-        // pekko puts an added header in front.
-        for (int i = namesAndValues.length - 2; i >= 0; i -= 2) {
-            request = request.addHeader(RawHeader.create(namesAndValues[i], namesAndValues[i + 1]));
-        }
-        return GrpcHeaders.of((org.apache.pekko.http.scaladsl.model.HttpRequest) request)
-                .caller();
+        var headers = new GrpcHeaders();
+        for (int i = 0; i < namesAndValues.length; i += 2) headers.add(namesAndValues[i], namesAndValues[i + 1]);
+        return headers.caller(Caller.MEMBER.origin(), null);
     }
 
     @Test

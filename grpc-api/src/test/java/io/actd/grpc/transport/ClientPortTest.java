@@ -137,12 +137,11 @@ class ClientPortTest {
             var config = TestApiConfig.defaults("3.6.0");
             var port = new ClientPort(
                     new ListenEndpoint(ANY_PORT, true, null, StatusGate.unrestricted()),
-                    request -> {
+                    ClientPort.Handlers.ofHttp(request -> {
                         if (request.getUri().path().equals("/version")) handledBeforeOther.complete(handled.get());
                         else if (handled.incrementAndGet() == 1) written.join();
                         return new CompletableFuture<>();
-                    },
-                    RequestClassifier.BY_ADDRESS,
+                    }),
                     member.system(),
                     config,
                     ClientMemory.of(MemoryBudgets.ofHeap(4L << 30)),

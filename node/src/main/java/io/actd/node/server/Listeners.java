@@ -17,7 +17,6 @@ import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.http.PageGuard;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
-import io.actd.grpc.transport.RequestClassifier;
 import io.actd.grpc.transport.StatusGate;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
@@ -104,7 +103,7 @@ final class Listeners {
                 config.urls().metrics(),
                 StatusGate.unrestricted(),
                 endpoint -> new ClientPort(
-                        endpoint, handler, RequestClassifier.BY_ADDRESS, system, apiConfig, memory, limits),
+                        endpoint, ClientPort.Handlers.ofHttp(handler), system, apiConfig, memory, limits),
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
     }
 
