@@ -78,13 +78,19 @@ record TimeSpan(long firstMillis, long lastMillis, long revision) {
         ordered.set(0); // the spans at both ends have no neighbour here that could bound their times
         ordered.set(spans.size() - 1);
         var kept = retain(spans, ordered);
+        // How long each span would be together with the next. A join changes only two of these.
+        var lengths = new long[kept.size()];
+        for (int i = 0; i < kept.size() - 1; i++) lengths[i] = joinedMillis(kept, i);
         while (kept.size() > limit) {
             int at = 1; // the first span stays, because it may be where the map begins
-            for (int i = 2; i < kept.size() - 1; i++) {
-                if (joinedMillis(kept, i) < joinedMillis(kept, at)) at = i;
+            for (int i = 2, end = kept.size() - 1; i < end; i++) {
+                if (lengths[i] < lengths[at]) at = i;
             }
             kept.set(at, joined(kept, at));
             kept.remove(at + 1);
+            System.arraycopy(lengths, at + 1, lengths, at, kept.size() - at);
+            lengths[at - 1] = joinedMillis(kept, at - 1);
+            if (at < kept.size() - 1) lengths[at] = joinedMillis(kept, at);
         }
         return kept;
     }
