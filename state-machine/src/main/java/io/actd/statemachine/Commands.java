@@ -85,7 +85,7 @@ public final class Commands {
      * a field of a later release.
      */
     public static @Nullable Command decode(InternalRaftRequest entry, List<StateExtension> extensions) {
-        if (!entry.getUnknownFields().asMap().isEmpty()) return null;
+        if (entry.getUnknownFields().getSerializedSize() > 0) return null;
         return switch (entry.getCommandCase()) {
             case PUT -> new Put(entry.getPut(), entry.getPutOptions());
             case DELETE_RANGE -> new DeleteRange(entry.getDeleteRange());

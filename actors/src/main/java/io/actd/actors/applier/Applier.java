@@ -238,14 +238,14 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     private void applyCommitted() {
         while (!committed.isEmpty()
                 && !flushes.pausesApplying()
-                && !timers.isTimerActive(new Retry())
+                && !timers.isTimerActive(Retry.class)
                 && !state.isCorrupt()) {
             applyBatch();
             releaseReads();
             flushes.recordMemory();
             flushes.flushIfDue();
-            if (!timers.isTimerActive(new FlushDue())) {
-                timers.startSingleTimer(new FlushDue(), dependencies.flushInterval());
+            if (!timers.isTimerActive(FlushDue.class)) {
+                timers.startSingleTimer(FlushDue.class, new FlushDue(), dependencies.flushInterval());
             }
         }
     }
@@ -276,7 +276,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
                 applied = apply(entry);
             } catch (CorruptStoreException e) {
                 setFault(state.isCorrupt() ? Problem.CORRUPT : Problem.AWAITS_REPAIR);
-                timers.startSingleTimer(new Retry(), RETRY_DELAY);
+                timers.startSingleTimer(Retry.class, new Retry(), RETRY_DELAY);
                 break;
             }
             setFault(null);
@@ -358,7 +358,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
 
     private void onInstall(ReceivedSnapshot snapshot) {
         committed.clear();
-        timers.cancel(new Retry());
+        timers.cancel(Retry.class);
         boolean wasCorrupt = state.isCorrupt();
         var replaced = machine.install(snapshot.state());
         dependencies.listener().onEvent(new MemberEvent.SnapshotInstalled(wasCorrupt));
@@ -420,7 +420,7 @@ public final class Applier extends AbstractTimerBehavior<Applier.Command> {
     }
 
     private void onFlushDue() {
-        timers.cancel(new FlushDue());
+        timers.cancel(FlushDue.class);
         flushes.request();
         resume();
     }
