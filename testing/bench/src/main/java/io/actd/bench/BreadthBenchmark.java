@@ -57,9 +57,12 @@ record BreadthBenchmark(
                 generator
                         .execute("setup", scale, dns)
                         .forEach((name, number) -> rows.put(name, row(generator, number)));
-                if (!tls) rows.putAll(programs.rows());
-                rows.keySet().removeIf(name -> !only.matcher(name).find());
-                return measure(rows, target);
+                if (tls) return measure(rows, target);
+                rows.putAll(programs.rows());
+                try (var journal = new JournalRows(target.url(target.leaderPort()), scale)) {
+                    rows.putAll(journal.rows());
+                    return measure(rows, target);
+                }
             }
         }
     }
@@ -77,6 +80,7 @@ record BreadthBenchmark(
     }
 
     private Map<String, List<Pass>> measure(Map<String, Row> rows, ServerUnderTest target) throws Exception {
+        rows.keySet().removeIf(name -> !only.matcher(name).find());
         var results = new LinkedHashMap<String, List<Pass>>();
         for (int pass = 1; pass <= passes; pass++) {
             System.err.printf("%s: pass %d of %d%n", target.name, pass, passes);

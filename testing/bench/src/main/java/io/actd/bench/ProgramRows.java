@@ -23,7 +23,7 @@ final class ProgramRows implements AutoCloseable {
     private static final String KEY = "/java";
     private static final String VALUE = "v".repeat(256);
 
-    private interface Call {
+    interface Call {
         void run() throws Exception;
     }
 
@@ -100,7 +100,7 @@ final class ProgramRows implements AutoCloseable {
     }
 
     /** Repeats a call for this long, and at least once. */
-    private static Count repeat(Call call, long nanos) throws Exception {
+    static Count repeat(Call call, long nanos) throws Exception {
         double cpuBefore = ResourceUsage.ownCpuSeconds();
         long startNanos = System.nanoTime();
         long calls = 0;
