@@ -87,6 +87,11 @@
       <artifactId>actd-junit5</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.actd</groupId>
+      <artifactId>actd-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

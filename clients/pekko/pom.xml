@@ -75,6 +75,11 @@
       <artifactId>rocksdbjni</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.actd</groupId>
+      <artifactId>actd-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
