@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * machine. JUnit finds this class through the service loader.
  *
  * <p>Only {@code ./check --time-limits} sets deadlines, in the property {@code actd.deadlines}. That has pairs such as
- * {@code actors=1800000000} between commas: a package or the directory of a module, and seconds since the epoch.
+ * {@code actors=1800000000} between commas: a class, a package or the directory of a module, and seconds since the
+ * epoch.
  */
 public final class TimeLimit implements ExecutionCondition {
     /** {@code ./check} knows this text. */
@@ -26,18 +28,20 @@ public final class TimeLimit implements ExecutionCondition {
         var module = String.valueOf(Path.of("").toAbsolutePath().getFileName());
         var deadline = context.getConfigurationParameter("actd.deadlines")
                 .filter(deadlines -> context.getTags().contains("slow"))
-                .flatMap(deadlines ->
-                        deadline(deadlines, context.getRequiredTestClass().getPackageName(), module));
+                .flatMap(deadlines -> deadline(deadlines, context.getRequiredTestClass(), module));
         return deadline.filter(Instant.now()::isAfter).isPresent()
                 ? ConditionEvaluationResult.disabled(REASON)
                 : ConditionEvaluationResult.enabled("there is time");
     }
 
-    /** Returns the deadline of the package, or else that of the module, if there is one. */
-    static Optional<Instant> deadline(String deadlines, String packageName, String module) {
+    /** Returns the deadline of the class, or else that of its package or its module, if there is one. */
+    static Optional<Instant> deadline(String deadlines, Class<?> test, String module) {
         Map<String, Instant> byName = Arrays.stream(deadlines.split(","))
                 .map(pair -> pair.split("="))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> Instant.ofEpochSecond(Long.parseLong(pair[1]))));
-        return Optional.ofNullable(byName.getOrDefault(packageName, byName.get(module)));
+        return Stream.of(test.getName(), test.getPackageName(), module)
+                .filter(byName::containsKey)
+                .findFirst()
+                .map(byName::get);
     }
 }
