@@ -45,12 +45,16 @@ final class PortGuard {
     }
 
     /**
-     * A source that is stopping also drops the connection of a stranger. If that counted as a refusal, no later check
-     * could correct it, and the standby could never take over. So it counts only if a connection with the certificate
-     * then succeeds or is rejected.
+     * A rejection counts at once. But a source that is stopping also drops the connection of a stranger. If that
+     * counted, no later check could correct it, and the standby could never take over. So any other failure counts only
+     * if a connection with the certificate then succeeds or is rejected.
      */
     private CompletionStage<Void> onStrangerFailed(SourceMember from, SourceException failure) {
         if (failure.kind() == SourceFailure.UNREACHABLE) throw failure;
+        if (failure.kind() == SourceFailure.REJECTED) {
+            isSourceOpen = false;
+            throw new StandbyException.Exposed(REFUSAL);
+        }
         return from.tryConnection(/* withCertificate= */ true).handle((connected, second) -> {
             if (second != null
                     && Stages.cause(second) instanceof SourceException gone
@@ -58,7 +62,7 @@ final class PortGuard {
                 throw gone;
             }
             isSourceOpen = false;
-            throw failure.kind() == SourceFailure.REJECTED ? new StandbyException.Exposed(REFUSAL) : failure;
+            throw failure;
         });
     }
 }
