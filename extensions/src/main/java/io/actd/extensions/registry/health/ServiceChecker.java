@@ -62,6 +62,9 @@ public final class ServiceChecker {
 
     static final int MAX_CHECKS = 1000;
 
+    /** The rank of a check that yields to all earlier ones of its tenant. A lower rank keeps its place longer. */
+    private static final long LAST_RANK = Long.MAX_VALUE;
+
     private static final Duration TICK = Duration.ofMillis(100);
 
     private final ActorRef<Command> self;
@@ -81,6 +84,7 @@ public final class ServiceChecker {
     private Tenants tenants = new Tenants(List.of());
     private FairShares shares = new FairShares();
     private int definitions;
+    private boolean listing;
 
     /** Whether a definition has found no room since the last list started. */
     private boolean incomplete;
@@ -211,12 +215,16 @@ public final class ServiceChecker {
             case ListWatch.ListStarted started -> {
                 tenants = started.tenants();
                 shares = new FairShares();
-                checks.keySet().forEach(this::charge);
+                checks.keySet().forEach(id -> charge(id, 0));
                 unlisted.addAll(checks.keySet());
                 definitions = 0;
                 incomplete = false;
+                listing = true;
             }
-            case ListWatch.ListEnded ended -> List.copyOf(unlisted).forEach(id -> remove(id, store));
+            case ListWatch.ListEnded ended -> {
+                listing = false;
+                List.copyOf(unlisted).forEach(id -> remove(id, store));
+            }
             case ListWatch.Changes(var prefix, var changes) -> {
                 for (var change : changes) {
                     if (prefix.equals(CheckStore.DEFINITIONS)) onDefinition(change, store);
@@ -235,7 +243,7 @@ public final class ServiceChecker {
         if (check != null && check.follow(change.keyValue())) return;
         if (change.tooLong()) warnSkipped("NAME/HOST:PORT exceeds " + ListWatch.MAX_ID_BYTES + " bytes");
         else if (change.deleted()) remove(change.id(), store);
-        else run(change.id(), change.keyValue(), store);
+        else run(change.id(), change.keyValue(), LAST_RANK, store);
     }
 
     /**
@@ -253,29 +261,31 @@ public final class ServiceChecker {
             check.reconcile();
         } else if (!change.deleted()) {
             var source = store.get(CheckStore.DEFINITIONS, change.id());
+            // A list may have more statuses than there is room for. The oldest are those of the checks that ran.
+            long rank = listing ? change.keyValue().getCreateRevision() : LAST_RANK;
             if (source.getVersion() == 0) remove(change.id(), store);
-            else run(change.id(), source, store);
+            else run(change.id(), source, rank, store);
         }
     }
 
     /** Starts or replaces a check, if there is room. */
-    private void run(ByteString id, KeyValue source, CheckStore store) {
+    private void run(ByteString id, KeyValue source, long rank, CheckStore store) {
         var replaced = checks.get(id);
-        if (replaced == null && checks.size() == MAX_CHECKS && !makeRoom(id, store)) return;
+        if (replaced == null && checks.size() == MAX_CHECKS && !makeRoom(id, rank, store)) return;
         var check = new Check(this, id, source, store, dependencies);
         if (replaced != null) stop(replaced);
         checks.put(id, check);
-        charge(id);
+        charge(id, rank);
         check.start();
     }
 
-    private void charge(ByteString id) {
-        shares.add(tenants.of(CheckStore.DEFINITIONS, id), id, 1, 0);
+    private void charge(ByteString id, long rank) {
+        shares.add(tenants.of(CheckStore.DEFINITIONS, id), id, 1, rank);
     }
 
-    /** Stops a check of a tenant that has more than its share. Returns false if that is the tenant of the new check. */
-    private boolean makeRoom(ByteString id, CheckStore store) {
-        charge(id);
+    /** Stops the last check of a tenant that has more than its share. Returns false if that is the new check. */
+    private boolean makeRoom(ByteString id, long rank, CheckStore store) {
+        charge(id, rank);
         var dropped = shares.nextToDrop(MAX_CHECKS);
         shares.remove(id);
         incomplete = true;

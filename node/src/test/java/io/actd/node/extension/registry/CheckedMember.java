@@ -20,6 +20,7 @@ import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.testkit.Polling;
 import io.grpc.Channel;
@@ -97,6 +98,18 @@ final class CheckedMember implements AutoCloseable {
     long define(String id, long lease) {
         return put(
                 "/health/checks/" + id, "{'type':'http','interval':'1s','timeout':'30s','failure_threshold':1}", lease);
+    }
+
+    /** Puts 1008 empty keys, which is 8 more than the limit of checks. Their ids begin with {@code a/}. */
+    void putTooMany(String prefix) {
+        for (int batch = 0; batch < 8; batch++) {
+            var txn = TxnRequest.newBuilder();
+            for (int i = 0; i < 126; i++) {
+                var key = copyFromUtf8(prefix + "a/h" + batch + ":" + i);
+                txn.addSuccessBuilder().setRequestPut(PutRequest.newBuilder().setKey(key));
+            }
+            KVGrpc.newBlockingStub(channel).txn(txn.build());
+        }
     }
 
     void deletePrefix(String prefix) {

@@ -76,6 +76,27 @@ class LeaderChangeTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void newLeaderFindsMoreStatusesThanTheLimit_keepsTheOldestChecks() throws Exception {
+        try (var up = new HttpTarget()) {
+            var first = lead(0);
+            first.define("up/" + up.address(), 0);
+            first.awaitPassing("up/" + up.address());
+            var instance = first.list("/services/");
+            assertEquals(1, instance.size());
+
+            var withoutChecks = lead(2);
+            withoutChecks.putTooMany("/health/checks/");
+            withoutChecks.putTooMany("/health/status/");
+
+            var second = lead(1);
+            second.awaitMetric("actd_health_checks\\{status=\"skipped\"} 9");
+            assertEquals(instance, second.list("/services/"));
+            second.awaitMetric("actd_health_checks\\{status=\"passing\"} 1");
+        }
+    }
+
     private CheckedMember lead(int index) {
         var next = members.get(index);
         var request = MoveLeaderRequest.newBuilder().setTargetID(next.api().memberId());

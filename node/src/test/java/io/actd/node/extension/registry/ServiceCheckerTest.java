@@ -221,7 +221,7 @@ class ServiceCheckerTest {
         member.define(id, 0);
         member.awaitPassing(id);
         List<KeyValue> instance = member.list("/svc/");
-        defineTooMany();
+        member.putTooMany("/health/checks/");
         member.awaitMetric("actd_health_checks\\{status=\"skipped\"} 9");
         member.awaitMetric("actd_health_checks\\{status=\"critical\"} 999");
         assertEquals(instance, member.list("/svc/"));
@@ -237,7 +237,7 @@ class ServiceCheckerTest {
     void tenantRunsAllChecks_losesOneToAnotherService() {
         limitBytes("/health/checks/a/", 1 << 20);
         try {
-            defineTooMany();
+            member.putTooMany("/health/checks/");
             await("all have a status", () -> member.list("/health/status/a/").size() == 1000);
 
             member.define(id, 0);
@@ -248,17 +248,6 @@ class ServiceCheckerTest {
                     () -> member.list("/health/status/a/").size() == 999);
         } finally {
             limitBytes("/health/checks/a/", 0);
-        }
-    }
-
-    private static void defineTooMany() {
-        for (int batch = 0; batch < 8; batch++) {
-            var txn = TxnRequest.newBuilder();
-            for (int i = 0; i < 126; i++) {
-                var key = copyFromUtf8("/health/checks/a/h" + batch + ":" + i);
-                txn.addSuccessBuilder().setRequestPut(PutRequest.newBuilder().setKey(key));
-            }
-            KVGrpc.newBlockingStub(member.channel()).txn(txn.build());
         }
     }
 
