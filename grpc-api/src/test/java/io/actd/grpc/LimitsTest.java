@@ -4,6 +4,7 @@ import static io.actd.grpc.TestServer.await;
 import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -552,6 +553,26 @@ class LimitsTest {
             send(socket, SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 1, 0});
             assertEquals(prefixEnd[1], next(socket, DATA).length);
             next(socket, HEADERS);
+        }
+    }
+
+    @Test
+    void newStream_getsHeadersWithItsFirstResponseAndAWindowWhenItNeedsOne() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            next(socket, WINDOW_UPDATE); // that of the connection
+            send(socket, HEADERS, 4, 1, headers("/etcdserverpb.Watch/Watch"));
+            var withoutResponse = TestServer.frame(WatchRequest.getDefaultInstance());
+            send(socket, DATA, 0, 1, withoutResponse.toArray());
+            send(socket, PING, 0, 0, new byte[8]);
+            var early = nextOfEach(socket, PING).keySet();
+            assertFalse(early.contains(HEADERS) || early.contains(WINDOW_UPDATE), early::toString);
+
+            var create = WatchRequest.newBuilder();
+            create.getCreateRequestBuilder().setKey(bytes("k".repeat(600)));
+            send(socket, DATA, 0, 1, TestServer.frame(create.build()).toArray());
+            var frames = nextOfEach(socket, DATA).keySet();
+            assertTrue(frames.containsAll(List.of(HEADERS, WINDOW_UPDATE)), frames::toString);
         }
     }
 

@@ -8,10 +8,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
@@ -27,6 +29,9 @@ import org.apache.pekko.stream.javadsl.Source;
 public interface StreamedBody {
     /** The response attribute that takes the place of the entity. */
     AttributeKey<StreamedBody> ATTRIBUTE = AttributeKey.create("streamed-body", StreamedBody.class);
+
+    /** The entity of a response that has the {@link #ATTRIBUTE}. */
+    ResponseEntity PLACEHOLDER = HttpEntities.createChunked(ContentTypes.NO_CONTENT_TYPE, Source.never());
 
     /**
      * Where a body goes.
@@ -71,9 +76,9 @@ public interface StreamedBody {
                         : response.entity().getDataBytes().map(ChunkStreamPart::create)));
     }
 
-    /** Returns the response with this body. Its entity is only a placeholder. */
+    /** Returns the response with this body. */
     static HttpResponse attach(HttpResponse response, ContentType type, StreamedBody body) {
-        return response.withEntity(HttpEntities.createChunked(type, Source.never()))
+        return response.withEntity((ResponseEntity) PLACEHOLDER.withContentType(type))
                 .addAttribute(ATTRIBUTE, body);
     }
 }

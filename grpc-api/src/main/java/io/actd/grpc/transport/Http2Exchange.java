@@ -60,6 +60,11 @@ final class Http2Exchange extends Exchange {
     private final ChannelHandlerContext context;
     private final Http2Stream stream;
 
+    /** What the client may still send before it needs more than the narrowest initial window. Never negative. */
+    private int bytesBeforeWidening = Http2Handler.NARROW_WINDOW_BYTES / 2;
+
+    private boolean wideningDeferred;
+
     Http2Exchange(
             ClientConnection connection, Http2Handler handler, ChannelHandlerContext context, Http2Stream stream) {
         super(connection);
@@ -102,6 +107,8 @@ final class Http2Exchange extends Exchange {
     }
 
     void receive(ByteBuf data, boolean last) {
+        bytesBeforeWidening = Math.max(0, bytesBeforeWidening - data.readableBytes());
+        if (wideningDeferred && !last) allow(0);
         boolean first = isNew() && body.receivedBytes() < FrameValidator.PREFIX_BYTES;
         if (first && isUnaryGrpc()) body.expectMessage(data);
         if (!body.add(data, last)) {
@@ -135,10 +142,13 @@ final class Http2Exchange extends Exchange {
 
     /**
      * Enlarges the stream's flow-control window by more than {@code bytes}. A surplus of at least the initial window
-     * makes Netty send the update now, and keeps the stream open if that window shrinks.
+     * makes Netty send the update now, and keeps the stream open if that window shrinks. A stream that has sent
+     * little needs no update yet, and most watch streams never do.
      */
     @Override
     void allow(int bytes) {
+        wideningDeferred = bytes == 0 && bytesBeforeWidening > 0;
+        if (wideningDeferred) return;
         try {
             handler.decoder()
                     .flowController()

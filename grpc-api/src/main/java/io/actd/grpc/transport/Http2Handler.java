@@ -57,7 +57,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     /**
      * The initial window while many requests wait for memory. It suffices for their lengths, and for small requests.
      */
-    private static final int NARROW_WINDOW_BYTES = 1 << 10;
+    static final int NARROW_WINDOW_BYTES = 1 << 10;
 
     private static final int MANY_WAITING_BODIES = 32;
 

@@ -65,6 +65,9 @@ final class ResponseSender implements ResponseSink {
 
     private boolean streamed;
 
+    /** A streamed response, until its headers are written. */
+    private @Nullable HttpResponse unwrittenHeaders;
+
     /** A read of the store or a watch may still write after its stream has failed. */
     private boolean streamEnded;
 
@@ -98,9 +101,12 @@ final class ResponseSender implements ResponseSink {
         } else if (response.entity() instanceof HttpEntity.Strict strict) {
             sendStrict(response, strict.data());
         } else if (exchange.tryReserveResponseStream()) {
-            exchange.writeHeaders(response, false);
+            unwrittenHeaders = response;
             // As in etcd, the headers of a gRPC call leave with its first message.
-            if (!GrpcResponses.isGrpc(response)) connection.flushSoon();
+            if (!GrpcResponses.isGrpc(response)) {
+                writeHeadersOnce();
+                connection.flushSoon();
+            }
             stream(StreamedBody.of(response));
         } else {
             discard(response);
@@ -121,7 +127,12 @@ final class ResponseSender implements ResponseSink {
         else count(written, body.length());
     }
 
-    /** Starts to send a body whose headers are written. */
+    private void writeHeadersOnce() {
+        if (unwrittenHeaders != null) exchange.writeHeaders(unwrittenHeaders, false);
+        unwrittenHeaders = null;
+    }
+
+    /** Starts to send the body of a response that has begun. */
     void stream(StreamedBody body) {
         streamed = true;
         body.writeTo(new StreamedBody.Target(this, exchange.lifetime.closed(), connection.port.materializer))
@@ -177,8 +188,12 @@ final class ResponseSender implements ResponseSink {
             over.complete(null);
         };
         boolean open = connection.execute(() -> {
-            if (exchange.isClosed() || streamEnded) drop.run();
-            else onStarted.accept(exchange.writeData(buffer, remainingBytes).addListener(done -> over.complete(null)));
+            if (exchange.isClosed() || streamEnded) {
+                drop.run();
+            } else {
+                writeHeadersOnce();
+                onStarted.accept(exchange.writeData(buffer, remainingBytes).addListener(done -> over.complete(null)));
+            }
             connection.flushSoon();
         });
         if (!open) drop.run();
@@ -189,6 +204,7 @@ final class ResponseSender implements ResponseSink {
         streamEnded = true;
         if (exchange.isClosed()) return;
         if (failure == null) {
+            writeHeadersOnce();
             finish(exchange.writeEnd(
                     Lists.transform(trailers, trailer -> new Tuple2<>(trailer.name(), trailer.value()))));
         } else if (failure instanceof AbruptStageTerminationException
