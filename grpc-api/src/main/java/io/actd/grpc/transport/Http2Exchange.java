@@ -142,8 +142,8 @@ final class Http2Exchange extends Exchange {
 
     /**
      * Enlarges the stream's flow-control window by more than {@code bytes}. A surplus of at least the initial window
-     * makes Netty send the update now, and keeps the stream open if that window shrinks. A stream that has sent
-     * little needs no update yet, and most watch streams never do.
+     * makes Netty send the update now, and keeps the stream open if that window shrinks. A stream that has sent little
+     * needs no update yet, and most watch streams never do.
      */
     @Override
     void allow(int bytes) {
