@@ -1,11 +1,11 @@
 package io.actd.extensions;
 
 import io.actd.actors.peer.PeerUrl;
+import io.actd.protocol.ServerUrl;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -14,11 +14,9 @@ import java.util.TreeSet;
  * @param scheme http, https, unix or unixs
  * @param host without brackets; may be empty for http; the socket path for a Unix URL
  * @param port empty for Unix URLs
- * @param text the URL as given
+ * @param text the URL as given, with its scheme in lower case
  */
 public record Url(String scheme, String host, String port, String text) {
-    private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
-
     /**
      * Parses one URL, ignoring surrounding white space.
      *
@@ -26,23 +24,16 @@ public record Url(String scheme, String host, String port, String text) {
      */
     public static Url parse(String given) throws BadValueException {
         var text = given.trim();
-        var schemeEnd = text.indexOf("://");
-        var scheme = schemeEnd < 0 ? "" : text.substring(0, schemeEnd);
-        if (!SCHEMES.contains(scheme)) {
-            throw new BadValueException("URL scheme must be http, https, unix, or unixs: " + text);
+        ServerUrl url;
+        try {
+            url = ServerUrl.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new BadValueException(String.valueOf(e.getMessage()));
         }
-        var rest = text.substring(schemeEnd + 3);
-        if (scheme.startsWith("unix")) return new Url(scheme, rest, "", text);
-        var authority = rest.split("[/?#]", 2)[0];
-        var colon = authority.lastIndexOf(':');
-        var host = colon < 0 ? authority : authority.substring(0, colon);
-        var bracketed = host.startsWith("[") && host.endsWith("]");
-        if (colon < 0 || (!bracketed && host.contains(":")) || !isPort(authority.substring(colon + 1))) {
-            throw new BadValueException("URL address does not have the form \"host:port\": " + text);
-        }
-        if (!authority.equals(rest)) throw new BadValueException("URL must not contain a path: " + text);
-        return new Url(
-                scheme, bracketed ? host.substring(1, host.length() - 1) : host, authority.substring(colon + 1), text);
+        if (!url.suffix().isEmpty()) throw new BadValueException("URL must not contain a path: " + text);
+        // As in etcd, which derives the IDs of members from this text.
+        var withScheme = url.scheme() + text.substring(url.scheme().length());
+        return new Url(url.scheme(), url.host(), url.unix() ? "" : Integer.toString(url.port()), withScheme);
     }
 
     /**
@@ -108,10 +99,6 @@ public record Url(String scheme, String host, String port, String text) {
      */
     public int portNumber() {
         return Integer.parseInt(port);
-    }
-
-    private static boolean isPort(String text) {
-        return text.matches("\\d{1,5}") && Integer.parseInt(text) <= 65535;
     }
 
     @Override

@@ -36,6 +36,9 @@ public record TlsErrors(String caOption, String identityOption) {
             var text = String.valueOf(cause.getMessage());
             if (isPlaintext(cause)) {
                 explanation = "the server does not use TLS: use http://";
+            } else if (text.contains("frame was not SETTINGS") || text.contains("Failed ALPN negotiation")) {
+                explanation = "the server does not speak HTTP/2, so this may be a peer port or a proxy:"
+                        + " use the client port, which is 2379 by default";
             } else if (cause instanceof CertificateExpiredException
                     || cause instanceof CertificateNotYetValidException) {
                 explanation = "its certificate or a CA has expired or is not yet valid: " + text;

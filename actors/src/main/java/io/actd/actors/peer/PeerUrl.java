@@ -1,17 +1,16 @@
 package io.actd.actors.peer;
 
 import com.google.common.net.InetAddresses;
+import io.actd.protocol.ServerUrl;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.apache.pekko.actor.Address;
 
 /**
- * A peer URL: {@code http[s]://HOST:PORT} or {@code unix[s]://PATH}. Like etcd, and unlike {@link URI}, it accepts host
- * names such as {@code etcd_1}.
+ * The {@link ServerUrl} of a peer, and the address at which it is dialed.
  *
  * @param host an IPv6 address without brackets; empty for all local addresses; the path of a Unix socket
  * @param port -1 for a Unix socket
@@ -21,9 +20,6 @@ public record PeerUrl(boolean tls, String host, int port, String dialHost) {
     /** Separates a URL from the address at which it is dialed. */
     public static final String AT = " at ";
 
-    private static final Pattern TCP = Pattern.compile("(?i)http(s?)://(?:\\[([^]]+)]|([^:/\\[]*)):(\\d{1,5})");
-    private static final Pattern UNIX = Pattern.compile("(?i)unix(s?):(?://)?(.+)");
-
     /** Creates a URL that is dialed at its own host. */
     public PeerUrl(boolean tls, String host, int port) {
         this(tls, host, port, host);
@@ -32,19 +28,20 @@ public record PeerUrl(boolean tls, String host, int port, String dialHost) {
     /** Parses a peer URL that may be followed by {@link #AT} and the address to dial; empty if the text is none. */
     public static Optional<PeerUrl> parseWithAddress(String text) {
         int at = text.indexOf(AT);
-        if (at < 0 || UNIX.matcher(text).matches()) return parse(text);
+        if (at < 0 || parse(text).filter(PeerUrl::unix).isPresent()) return parse(text);
         return parse(text.substring(0, at))
                 .map(url -> new PeerUrl(url.tls, url.host, url.port, text.substring(at + AT.length())));
     }
 
     /** Parses a peer URL. The result is empty for any other text, which a membership may hold (spec M-9). */
     public static Optional<PeerUrl> parse(String text) {
-        var unix = UNIX.matcher(text);
-        if (unix.matches()) return Optional.of(new PeerUrl(!unix.group(1).isEmpty(), unix.group(2), -1));
-        var tcp = TCP.matcher(text);
-        if (!tcp.matches() || Integer.parseInt(tcp.group(4)) > 65535) return Optional.empty();
-        var host = tcp.group(2) == null ? tcp.group(3) : tcp.group(2).replace("%25", "%");
-        return Optional.of(new PeerUrl(!tcp.group(1).isEmpty(), host, Integer.parseInt(tcp.group(4))));
+        try {
+            return Optional.of(ServerUrl.parse(text))
+                    .filter(url -> url.suffix().isEmpty())
+                    .map(url -> new PeerUrl(url.tls(), url.host(), url.port()));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /** Parses each text with {@link #parseWithAddress}, and skips those that are not peer URLs. */

@@ -5,9 +5,9 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.actd.cli.common.CommandException;
 import io.actd.protocol.OriginPolicy;
+import io.actd.protocol.ServerUrl;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.concurrent.Executors;
@@ -49,9 +49,8 @@ final class BackupMetrics {
      */
     HttpServer serve(String address) {
         try {
-            var url = URI.create("http://" + address);
-            if (url.getHost() == null || url.getPort() < 0) throw new IllegalArgumentException("expected HOST:PORT");
-            var server = HttpServer.create(new InetSocketAddress(url.getHost(), url.getPort()), 0);
+            var url = ServerUrl.parseEndpoint(address, false);
+            var server = HttpServer.create(new InetSocketAddress(url.host(), url.port()), 0);
             server.createContext("/metrics", refusingPages(this::respond));
             server.createContext("/readyz", refusingPages(exchange -> {
                 try (exchange) {

@@ -87,7 +87,8 @@ record Http1Client(URI endpoint, RpcClient.Settings settings) {
     }
 
     private String host() {
-        return endpoint.getScheme().startsWith("unix") ? "localhost" : endpoint.getHost();
+        var url = Channels.url(endpoint);
+        return url.unix() ? "localhost" : url.host();
     }
 
     private Response send(FullHttpRequest request) throws IOException {
@@ -124,7 +125,8 @@ record Http1Client(URI endpoint, RpcClient.Settings settings) {
                 .builder()
                 .endpointIdentificationAlgorithm("HTTPS")
                 .build()
-                .newHandler(ByteBufAllocator.DEFAULT, host(), endpoint.getPort());
+                .newHandler(
+                        ByteBufAllocator.DEFAULT, host(), Channels.url(endpoint).port());
         ServerNames.indicate(handler.engine());
         return handler;
     }

@@ -2,11 +2,11 @@ package io.actd.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.actd.protocol.ServerUrl;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +30,6 @@ public record Settings(
         @Nullable Tls tls,
         Bytes namespace,
         List<CallInterceptor> interceptors) {
-    private static final int MAX_PORT = 65_535;
-
     /** Name and password of a user. */
     public record Login(String user, String password) {
         /** Hides the password. */
@@ -86,14 +84,9 @@ public record Settings(
 
     private static URI url(String text) {
         try {
-            var url = URI.create(text.contains("://") ? text : "//" + text);
-            // URI does not accept an underscore in a host name.
-            var checked = URI.create(url.toString().replace('_', 'x'));
-            boolean known = url.getScheme() == null
-                    || List.of("http", "https").contains(url.getScheme().toLowerCase(Locale.ROOT));
-            if (known && checked.getHost() != null && checked.getPort() > 0 && checked.getPort() <= MAX_PORT) {
-                return url;
-            }
+            var url = ServerUrl.parseEndpoint(text, false);
+            // Without a scheme, the settings decide later whether it uses TLS.
+            if (url.port() > 0) return URI.create(text.contains("://") ? url.toString() : "//" + url.address());
         } catch (IllegalArgumentException e) {
             // reported below
         }

@@ -1,5 +1,6 @@
 package io.actd.grpc.client;
 
+import io.actd.protocol.ServerUrl;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.StatusRequest;
@@ -79,15 +80,27 @@ public final class Channels {
     private static NettyChannelBuilder builder(URI endpoint) throws UnknownHostException {
         var address = address(endpoint);
         var builder = NettyChannelBuilder.forAddress(address);
-        return address instanceof UnixDomainSocketAddress
-                ? builder.channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
-                        .overrideAuthority("localhost")
-                : builder.channelType(NioSocketChannel.class);
+        if (address instanceof UnixDomainSocketAddress) {
+            return builder.channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
+                    .overrideAuthority("localhost");
+        }
+        // gRPC cannot take the port off a name that URI does not accept, and would look for both in the certificate.
+        if (endpoint.getHost() == null) builder.overrideAuthority(url(endpoint).host());
+        return builder.channelType(NioSocketChannel.class);
+    }
+
+    /**
+     * Returns the parts of an endpoint. {@link URI} has none for a host name with an underscore.
+     *
+     * @throws IllegalArgumentException if it is not the URL of a server
+     */
+    public static ServerUrl url(URI endpoint) {
+        return ServerUrl.parseEndpoint(endpoint.toString(), false);
     }
 
     /** Returns whether the scheme of an endpoint asks for TLS. */
     public static boolean usesTls(URI endpoint) {
-        return "https".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme());
+        return url(endpoint).tls();
     }
 
     /**
@@ -96,10 +109,9 @@ public final class Channels {
      * @throws UnknownHostException if the host has no address
      */
     public static SocketAddress address(URI endpoint) throws UnknownHostException {
-        if ("unix".equals(endpoint.getScheme()) || "unixs".equals(endpoint.getScheme())) {
-            return UnixDomainSocketAddress.of(endpoint.getSchemeSpecificPart().replaceFirst("^//", ""));
-        }
-        var address = new InetSocketAddress(endpoint.getHost(), endpoint.getPort());
+        var url = url(endpoint);
+        if (url.unix()) return UnixDomainSocketAddress.of(url.host());
+        var address = new InetSocketAddress(url.host(), url.port());
         if (address.isUnresolved()) throw new UnknownHostException("unknown host");
         return address;
     }

@@ -2,6 +2,7 @@ package io.actd.grpc.client;
 
 import com.google.common.base.Throwables;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ServerUrl;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.grpc.ManagedChannel;
@@ -87,14 +88,11 @@ public final class RpcClient implements AutoCloseable {
      * @throws IllegalArgumentException if it has neither form
      */
     public static URI endpoint(String text, boolean plain) {
-        boolean isSocketFile = text.startsWith("unix:") || text.startsWith("unixs:");
         try {
-            var url = new URI(isSocketFile || text.contains("://") ? text : (plain ? "http://" : "https://") + text);
-            if (isSocketFile || (url.getHost() != null && url.getPort() >= 0)) return url;
-        } catch (URISyntaxException e) {
-            // reported below
+            return new URI(ServerUrl.parseEndpoint(text, !plain).toString());
+        } catch (URISyntaxException | IllegalArgumentException e) {
+            throw new IllegalArgumentException("endpoint \"" + text + "\" is not HOST:PORT", e);
         }
-        throw new IllegalArgumentException("endpoint \"" + text + "\" is not HOST:PORT");
     }
 
     /** Returns the settings, e.g. to open a second connection. */
