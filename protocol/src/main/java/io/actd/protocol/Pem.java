@@ -1,6 +1,7 @@
 package io.actd.protocol;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -19,14 +20,20 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.openssl.PEMEncryptedKeyPair;
-import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.util.io.pem.PemHeader;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
 /**
  * Reads certificates, keys and CRLs as {@code openssl}, cert-manager and {@code cfssl} write them. Reading a file
@@ -39,6 +46,9 @@ public final class Pem {
      * @param chain the key's certificate first, then the others of its file, without duplicates
      */
     public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {}
+
+    /** The first byte of a CRL in DER format. */
+    private static final byte DER_SEQUENCE = 0x30;
 
     private Pem() {}
 
@@ -64,19 +74,18 @@ public final class Pem {
      */
     public static List<X509Certificate> certificates(Path file) throws TlsException {
         var certificates = new ArrayList<X509Certificate>();
-        // Without Bouncy Castle, which a client that only verifies its server need not load.
-        for (var block : text(file).split("(?m)^\\uFEFF?(?=-----BEGIN )")) {
-            if (!block.matches("(?s)-----BEGIN (X509 )?CERTIFICATE-----.*")) continue;
-            try {
-                var encoded = new ByteArrayInputStream(block.getBytes(StandardCharsets.US_ASCII));
-                certificates.add((X509Certificate)
-                        CertificateFactory.getInstance("X.509").generateCertificate(encoded));
-            } catch (CertificateException e) {
-                throw new TlsException(file + ": " + explain(String.valueOf(e.getMessage())), e);
-            }
-        }
+        for (var block : blocks(file, "(X509 )?CERTIFICATE")) certificates.add(certificate(file, block));
         if (certificates.isEmpty()) throw new TlsException(file + ": holds no certificate in PEM format");
         return certificates;
+    }
+
+    private static X509Certificate certificate(Path file, PemObject block) throws TlsException {
+        try {
+            var encoded = new ByteArrayInputStream(block.getContent());
+            return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(encoded);
+        } catch (CertificateException e) {
+            throw new TlsException(file + ": " + explain(String.valueOf(e.getMessage())), e);
+        }
     }
 
     /**
@@ -97,23 +106,41 @@ public final class Pem {
     }
 
     /**
-     * Returns the first private key of a file: PKCS#1, PKCS#8 or SEC1.
+     * Returns the first private key of a file: PKCS#1, PKCS#8 or SEC1. As in etcd, its content decides which, and not
+     * its label.
      *
      * @throws TlsException if the file is unreadable or malformed, or if the key is missing or encrypted
      */
     public static PrivateKey privateKey(Path file) throws TlsException {
+        var blocks = blocks(file, "(.* )?PRIVATE KEY");
+        if (blocks.isEmpty()) throw new TlsException(file + ": holds no private key in PEM format");
+        var block = blocks.get(0);
+        List<?> headers = block.getHeaders();
+        if (block.getType().startsWith("ENCRYPTED")
+                || headers.stream()
+                        .anyMatch(header -> ((PemHeader) header).getValue().contains("ENCRYPTED"))) {
+            throw new TlsException(file + ": the private key is encrypted; a key without a password is needed");
+        }
         try {
-            for (var object : objects(file)) {
-                var key = object instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : object;
-                if (key instanceof PrivateKeyInfo info) return new JcaPEMKeyConverter().getPrivateKey(info);
-                if (key instanceof PEMEncryptedKeyPair || key instanceof PKCS8EncryptedPrivateKeyInfo) {
-                    throw new TlsException(file + ": the private key is encrypted; a key without a password is needed");
-                }
-            }
-        } catch (IOException e) {
+            return new JcaPEMKeyConverter().getPrivateKey(toPkcs8(ASN1Sequence.getInstance(block.getContent())));
+        } catch (IOException | RuntimeException e) { // Bouncy Castle reports bad ASN.1 with many kinds
             throw new TlsException(file + ": malformed private key: " + e.getMessage(), e);
         }
-        throw new TlsException(file + ": holds no private key in PEM format");
+    }
+
+    /** Converts a key. All three formats begin with a version, and differ in what follows it. */
+    private static PrivateKeyInfo toPkcs8(ASN1Sequence key) throws IOException {
+        var second = key.getObjectAt(1);
+        if (second instanceof ASN1Integer) return new PrivateKeyInfo(rsa(), key);
+        if (second instanceof ASN1OctetString) {
+            var curve = ECPrivateKey.getInstance(key).getParametersObject();
+            return new PrivateKeyInfo(new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, curve), key);
+        }
+        return PrivateKeyInfo.getInstance(key);
+    }
+
+    private static AlgorithmIdentifier rsa() {
+        return new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE);
     }
 
     /**
@@ -122,15 +149,20 @@ public final class Pem {
      * @throws TlsException if the file is unreadable or malformed, or has neither
      */
     public static PublicKey publicKey(Path file) throws TlsException {
+        var blocks = blocks(file, "(.* )?PUBLIC KEY|(X509 )?CERTIFICATE");
+        if (blocks.isEmpty()) throw new TlsException(file + ": holds no public key in PEM format");
+        var block = blocks.get(0);
+        if (block.getType().endsWith("CERTIFICATE")) {
+            return certificate(file, block).getPublicKey();
+        }
         try {
-            for (var object : objects(file)) {
-                var key = object instanceof X509CertificateHolder holder ? holder.getSubjectPublicKeyInfo() : object;
-                if (key instanceof SubjectPublicKeyInfo info) return new JcaPEMKeyConverter().getPublicKey(info);
-            }
-        } catch (IOException e) {
+            var key = ASN1Sequence.getInstance(block.getContent());
+            boolean isPkcs1 = key.getObjectAt(0) instanceof ASN1Integer;
+            var info = isPkcs1 ? new SubjectPublicKeyInfo(rsa(), key) : SubjectPublicKeyInfo.getInstance(key);
+            return new JcaPEMKeyConverter().getPublicKey(info);
+        } catch (IOException | RuntimeException e) {
             throw new TlsException(file + ": malformed public key: " + e.getMessage(), e);
         }
-        throw new TlsException(file + ": holds no public key in PEM format");
     }
 
     /**
@@ -139,8 +171,13 @@ public final class Pem {
      * @throws TlsException if the file is unreadable or malformed, or has no such list
      */
     public static List<X509CRL> revocations(Path file) throws TlsException {
+        var bytes = read(file);
+        var der = new ByteArrayOutputStream();
+        if (bytes.length > 0 && bytes[0] == DER_SEQUENCE) der.writeBytes(bytes);
+        else blocks(file, "X509 CRL").forEach(block -> der.writeBytes(block.getContent()));
         try {
-            var lists = CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(read(file)));
+            var lists =
+                    CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(der.toByteArray()));
             if (lists.isEmpty()) throw new CRLException("the file has none");
             return lists.stream().map(X509CRL.class::cast).toList();
         } catch (CertificateException | CRLException e) {
@@ -148,24 +185,25 @@ public final class Pem {
         }
     }
 
-    private static String text(Path file) throws TlsException {
-        var text = new String(read(file), StandardCharsets.UTF_8);
-        // The parsers report any other truncated block, but skip an incomplete first line.
+    /** Returns the blocks of a file whose labels match a pattern. Other blocks and all other text are skipped. */
+    private static List<PemObject> blocks(Path file, String labels) throws TlsException {
+        // Files that were joined may each have a byte order mark.
+        var text = new String(read(file), StandardCharsets.UTF_8).replace("\uFEFF", "");
+        if (text.contains("-\0-\0-")) throw new TlsException(file + ": the file is in UTF-16: save it as UTF-8");
+        // The reader reports any other truncated block, but skips an incomplete first line.
         var lastLine = text.substring(text.lastIndexOf('\n') + 1);
         if (!lastLine.isEmpty() && "-----BEGIN CERTIFICATE-----".startsWith(lastLine)) {
             throw new TlsException(file + ": malformed PEM file: the last block is incomplete");
         }
-        return text;
-    }
-
-    private static List<Object> objects(Path file) throws TlsException {
-        var objects = new ArrayList<>();
-        try (var parser = new PEMParser(new StringReader(text(file)))) {
-            for (var object = parser.readObject(); object != null; object = parser.readObject()) objects.add(object);
+        var blocks = new ArrayList<PemObject>();
+        try (var reader = new PemReader(new StringReader(text))) {
+            for (var block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
+                if (block.getType().matches(labels)) blocks.add(block);
+            }
         } catch (IOException | IllegalStateException e) {
             throw new TlsException(file + ": malformed PEM file: " + e.getMessage(), e);
         }
-        return objects;
+        return blocks;
     }
 
     /**

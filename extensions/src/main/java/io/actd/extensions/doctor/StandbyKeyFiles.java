@@ -2,6 +2,7 @@ package io.actd.extensions.doctor;
 
 import io.actd.extensions.Flags;
 import io.actd.extensions.KeyFileReport;
+import io.actd.extensions.SavedText;
 import io.actd.extensions.Url;
 import io.actd.extensions.standby.StandbyExtension;
 import io.actd.protocol.Pem;
@@ -20,7 +21,8 @@ record StandbyKeyFiles(Flags flags, StandbyExtension.StatusSource standby) {
         if (phase == Phase.NONE || phase == Phase.FINISHED) return;
         if (flags.urls("standby-of").stream().anyMatch(Url::secure)) checkTls(report);
         path("standby-password-file")
-                .ifPresent(file -> report.load("--standby-password-file", List.of(file), () -> Pem.read(file)));
+                .ifPresent(file ->
+                        report.load("--standby-password-file", List.of(file), () -> SavedText.readPassword(file)));
     }
 
     private void checkTls(KeyFileReport report) {

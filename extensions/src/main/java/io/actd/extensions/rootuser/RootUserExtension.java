@@ -2,13 +2,13 @@ package io.actd.extensions.rootuser;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Throwables;
 import com.google.protobuf.Message;
 import io.actd.extensions.Extension;
 import io.actd.extensions.Flags;
 import io.actd.extensions.MemberSetup;
 import io.actd.extensions.OpenedMember;
+import io.actd.extensions.SavedText;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthEnableRequest;
@@ -25,7 +25,6 @@ import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.auth.UserCommands;
 import io.actd.statemachine.operation.Operation;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -75,7 +74,7 @@ public final class RootUserExtension implements Extension, CallListener {
     private static String readPassword(String file) {
         checkArgument(!file.isEmpty(), "--%s is empty: name a file, or omit the flag", FLAG);
         try {
-            var password = CharMatcher.anyOf("\r\n").trimTrailingFrom(Files.readString(Path.of(file)));
+            var password = SavedText.readPassword(Path.of(file));
             checkArgument(!password.isEmpty(), "--%s names an empty file", FLAG);
             return password;
         } catch (IOException e) {

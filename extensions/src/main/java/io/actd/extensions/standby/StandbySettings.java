@@ -2,15 +2,14 @@ package io.actd.extensions.standby;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Joiner;
 import io.actd.extensions.Flags;
+import io.actd.extensions.SavedText;
 import io.actd.extensions.Url;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -103,9 +102,7 @@ record StandbySettings(
     /** Reads the password from its file. Blocking I/O. */
     String password() {
         try {
-            return passwordFile == null
-                    ? ""
-                    : CharMatcher.anyOf("\r\n").trimTrailingFrom(Files.readString(passwordFile));
+            return passwordFile == null ? "" : SavedText.readPassword(passwordFile);
         } catch (IOException e) {
             throw new StandbyException("cannot read --standby-password-file: " + e);
         }

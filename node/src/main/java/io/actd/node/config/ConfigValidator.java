@@ -345,6 +345,13 @@ public final class ConfigValidator {
 
     /** Warns about values that etcd accepts, but that are probably mistakes (V20, spec operations.md §2.1). */
     private void warnAboutValues() {
+        var ignored = JwtSettings.ignoredOptions(settings.text("auth-token"));
+        if (!ignored.isEmpty()) {
+            log.atWarn()
+                    .addKeyValue("keys", ignored)
+                    .log("ignored options of --auth-token; jwt has sign-method, pub-key, priv-key and ttl,"
+                            + " and simple has only --auth-token-ttl");
+        }
         if (settings.text("name").equals("default")) {
             log.atWarn()
                     .addKeyValue("name", "default")

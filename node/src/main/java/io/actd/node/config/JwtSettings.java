@@ -27,11 +27,12 @@ record JwtSettings(String method, Optional<Path> publicKey, Optional<Path> priva
 
     /** Parses the value of {@code --auth-token}. Returns empty if it selects simple tokens or none. */
     static Optional<JwtSettings> parse(String text) throws ConfigException {
-        if (text.isEmpty() || text.equals("simple")) return Optional.empty();
-        if (!text.equals("jwt") && !text.startsWith("jwt,")) {
+        var parts = List.of(text.split(",", -1));
+        var options = options(parts.subList(1, parts.size()));
+        if (text.isEmpty() || parts.getFirst().equals("simple")) return Optional.empty();
+        if (!parts.getFirst().equals("jwt")) {
             throw new ConfigException(FLAG + "expected simple or jwt,…, not \"" + text + "\"");
         }
-        var options = options(text.replaceFirst("^jwt,?", ""));
         var method = options.getOrDefault("sign-method", "");
         if (!METHODS.contains(method)) {
             throw new ConfigException(FLAG + "sign-method must be one of "
@@ -51,14 +52,25 @@ record JwtSettings(String method, Optional<Path> publicKey, Optional<Path> priva
         return Stream.concat(publicKey.stream(), privateKey.stream()).toList();
     }
 
-    private static Map<String, String> options(String text) throws ConfigException {
+    /**
+     * Returns the names of the options in a value of {@code --auth-token} that have no effect. etcd ignores them too.
+     */
+    static List<String> ignoredOptions(String text) {
+        var known = text.startsWith("jwt,") ? Set.of("sign-method", "pub-key", "priv-key", "ttl") : Set.of();
+        return Stream.of(text.split(",", -1))
+                .skip(1)
+                .map(option -> option.replaceFirst("=.*", ""))
+                .filter(name -> !known.contains(name))
+                .toList();
+    }
+
+    private static Map<String, String> options(List<String> given) throws ConfigException {
         var options = new HashMap<String, String>();
-        for (var option : text.split(",", -1)) {
+        for (var option : given) {
             var nameAndValue = option.split("=", 2);
-            boolean known = Set.of("sign-method", "pub-key", "priv-key", "ttl").contains(nameAndValue[0]);
-            if (nameAndValue.length != 2 || !known || options.put(nameAndValue[0], nameAndValue[1]) != null) {
+            if (nameAndValue.length != 2 || options.put(nameAndValue[0], nameAndValue[1]) != null) {
                 throw new ConfigException(FLAG + "expected jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \""
-                        + option + "\" is unknown or repeated");
+                        + option + "\" has no value or is repeated");
             }
         }
         return options;
@@ -71,8 +83,8 @@ record JwtSettings(String method, Optional<Path> publicKey, Optional<Path> priva
     }
 
     private static Duration ttl(Map<String, String> options) throws ConfigException {
-        var text = options.get("ttl");
-        if (text == null) return DEFAULT_TTL;
+        var text = options.getOrDefault("ttl", "");
+        if (text.isEmpty()) return DEFAULT_TTL;
         try {
             var ttl = GoDuration.parse(text);
             if (ttl.compareTo(Duration.ZERO) > 0) return ttl;

@@ -1,10 +1,10 @@
 package io.actd.node.flag;
 
 import io.actd.extensions.BadValueException;
+import io.actd.extensions.SavedText;
 import io.actd.protocol.Suggestions;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -86,7 +86,7 @@ public final class ConfigFile {
      */
     public static FlagValues read(FlagTable table, Path file) throws ConfigException {
         try {
-            var text = SEPARATORS.matcher(Files.readString(file)).replaceAll(match -> match.group()
+            var text = SEPARATORS.matcher(SavedText.read(file)).replaceAll(match -> match.group()
                     .replace('\t', ' '));
             var documents = parser().loadAll(text).iterator();
             var root = documents.hasNext() ? documents.next() : null;

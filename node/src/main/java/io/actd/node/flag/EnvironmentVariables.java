@@ -2,6 +2,7 @@ package io.actd.node.flag;
 
 import com.google.common.collect.Maps;
 import io.actd.extensions.BadValueException;
+import io.actd.extensions.SavedText;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +29,7 @@ public final class EnvironmentVariables {
     public static void apply(FlagTable table, FlagValues settings, Map<String, String> environment)
             throws ConfigException, ShadowedVariableException {
         var byVariable = Maps.uniqueIndex(table.names(), EnvironmentVariables::variable);
-        for (var entry : new TreeMap<>(environment).entrySet()) {
+        for (var entry : new TreeMap<>(Maps.transformValues(environment, SavedText::clean)).entrySet()) {
             var variable = entry.getKey();
             if (!variable.startsWith(PREFIX)
                     || KNOWN.contains(variable)

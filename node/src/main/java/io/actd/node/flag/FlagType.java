@@ -80,7 +80,7 @@ public record FlagType(Kind kind, List<String> choices) {
     }
 
     /** Parses one of Go's booleans: {@code 1 t T true TRUE True 0 f F false FALSE False}. */
-    static boolean parseBool(String value) throws BadValueException {
+    public static boolean parseBool(String value) throws BadValueException {
         return switch (value) {
             case "1", "t", "T", "true", "TRUE", "True" -> true;
             case "0", "f", "F", "false", "FALSE", "False" -> false;
@@ -97,7 +97,7 @@ public record FlagType(Kind kind, List<String> choices) {
      * Parses an integer in one of Go's notations: {@code 10}, {@code 1_000}, {@code 0x1f}, {@code 0o17}, {@code 017},
      * {@code 0b11}.
      */
-    static BigInteger parseInteger(String value) throws BadValueException {
+    public static BigInteger parseInteger(String value) throws BadValueException {
         var parts = INTEGER.matcher(value.toLowerCase(Locale.ROOT));
         if (!parts.matches()) throw new BadValueException("parse error");
         int radix =

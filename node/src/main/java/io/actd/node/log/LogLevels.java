@@ -21,8 +21,8 @@ public final class LogLevels {
     public static Level threshold(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "debug" -> Level.DEBUG;
-            case "info" -> Level.INFO;
-            case "warn" -> Level.WARN;
+            case "info", "" -> Level.INFO;
+            case "warn", "warning" -> Level.WARN;
             case "error", "dpanic", "panic", "fatal" -> Level.ERROR;
             default -> throw new IllegalArgumentException("unrecognized level: \"" + name + "\"");
         };

@@ -1,11 +1,11 @@
 package io.actd.node.server;
 
-import com.google.common.base.Utf8;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.transport.PeerSecret;
 import io.actd.extensions.AutoJoin;
 import io.actd.extensions.BadValueException;
 import io.actd.extensions.KeyFileReport;
+import io.actd.extensions.SavedText;
 import io.actd.extensions.Url;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.ConfigException;
@@ -17,7 +17,6 @@ import io.actd.protocol.api.Member;
 import io.actd.requests.AuthConfig;
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -83,8 +82,7 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
         try (var in = new FileInputStream(file.toFile())) {
             var bytes = in.readNBytes(MAX_SECRET_FILE_BYTES);
             if (in.read() >= 0) throw new IOException("longer than " + MAX_SECRET_FILE_BYTES + " bytes");
-            if (!Utf8.isWellFormed(bytes)) throw new IOException("not UTF-8 text");
-            return PeerSecret.parse(new String(bytes, StandardCharsets.UTF_8));
+            return PeerSecret.parse(SavedText.decode(bytes));
         } catch (IOException | IllegalArgumentException e) {
             throw new StartupException("--peer-secret-file " + file + ": " + e.getMessage(), e);
         }
