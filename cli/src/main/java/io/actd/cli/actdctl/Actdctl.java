@@ -4,6 +4,7 @@ import static picocli.CommandLine.ScopeType.INHERIT;
 
 import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
+import io.actd.cli.common.CommandParser;
 import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.CompletionCommand;
 import io.actd.cli.common.HelpCommand;
@@ -23,10 +24,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -34,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** The {@code actdctl} entry point and its global flags (spec ctl.md §1.1). */
@@ -47,16 +47,17 @@ import picocli.CommandLine.Option;
         },
         versionProvider = VersionCommand.class)
 public final class Actdctl extends CommandGroup {
-    private static final String VARIABLE_PREFIX = "ETCDCTL_";
-
     /**
-     * Only the commands that the arguments name are registered, because reflecting over all of them would slow down
+     * Only the command that the arguments name is registered, because reflecting over all of them would slow down
      * startup.
      */
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     /** Commands that need every other command to be registered. */
     private static final Set<String> NEED_ALL_COMMANDS = Set.of("help", "completion", "man");
+
+    /** Commands that etcdctl lacks, and that would make its abbreviations ambiguous. They need their whole names. */
+    private static final Set<String> NOT_ABBREVIATED = Set.of("history", "top", "undo", "usage", "service", "standby");
 
     static {
         COMMANDS.put("get", GetCommand.class);
@@ -126,15 +127,15 @@ public final class Actdctl extends CommandGroup {
 
     @Option(names = "--cacert", description = "CA bundle for verifying servers")
     @Nullable
-    Path cacert;
+    String cacert;
 
     @Option(names = "--cert", description = "client certificate file")
     @Nullable
-    Path cert;
+    String cert;
 
     @Option(names = "--key", description = "private key of the client certificate")
     @Nullable
-    Path key;
+    String key;
 
     @Option(names = "--insecure-skip-tls-verify", description = "skips verification of server certificates")
     boolean skipVerify;
@@ -149,8 +150,7 @@ public final class Actdctl extends CommandGroup {
     String user = "";
 
     @Option(names = "--password", description = "password, unless given in --user")
-    @Nullable
-    String password;
+    String password = "";
 
     @Option(names = "--auth-jwt-token", description = "JWT to use instead of a user and password")
     String jwtToken = "";
@@ -163,8 +163,9 @@ public final class Actdctl extends CommandGroup {
     @Option(names = "--discovery-srv-name", description = "suffix of the SRV service name")
     String discoverySrvName = "";
 
-    /** The arguments after {@code --}: the command that {@code watch} runs for each event. */
-    List<String> command = List.of();
+    private @Nullable FlagVariables variables;
+
+    final PasswordPrompt passwords = new PasswordPrompt();
 
     OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
 
@@ -175,13 +176,22 @@ public final class Actdctl extends CommandGroup {
     @Option(names = "--insecure-discovery")
     boolean insecureDiscovery;
 
-    /** Accepted for compatibility with etcdctl; have no effect. */
-    @Option(names = {"--keepalive-time", "--keepalive-timeout", "--max-request-bytes", "--max-recv-bytes"})
-    List<String> ignored = List.of();
+    // These are accepted for compatibility with etcdctl, and have no effect.
+    @Option(names = "--keepalive-time")
+    String keepAliveTime = "";
+
+    @Option(names = "--keepalive-timeout")
+    String keepAliveTimeout = "";
+
+    @Option(names = "--max-request-bytes")
+    long maxRequestBytes;
+
+    @Option(names = "--max-recv-bytes")
+    long maxReceiveBytes;
 
     /** Runs one command and exits with etcdctl's exit status (spec ctl.md §1.2). */
     public static void main(String[] args) {
-        int code = new Actdctl().execute(System.getenv(), RawArguments.recover(args));
+        int code = new Actdctl().execute(RawArguments.recover(System.getenv()), RawArguments.recover(args));
         System.out.flush();
         // There is nothing to clean up.
         Runtime.getRuntime().halt(code);
@@ -191,26 +201,26 @@ public final class Actdctl extends CommandGroup {
     int execute(Map<String, String> environment, String... args) {
         var line = new CommandLine(this);
         makeFlagsGlobal(line.getCommandSpec());
-        var wanted = Arrays.stream(args).filter(COMMANDS::containsKey).toList();
-        boolean all = wanted.isEmpty() || wanted.stream().anyMatch(NEED_ALL_COMMANDS::contains);
-        for (var name : all ? COMMANDS.keySet() : Set.copyOf(wanted)) {
+        var typed = CommandParser.firstWord(line, List.of(args)).map(index -> args[index]);
+        for (var name : commandsFor(typed.orElse("help"))) {
             line.addSubcommand(name, Objects.requireNonNull(COMMANDS.get(name)));
         }
-        line.setDefaultValueProvider(any -> any instanceof OptionSpec option
-                        && option.scopeType() == INHERIT
-                        && option.longestName().startsWith("--")
-                ? environment.get(variable(option.longestName()))
-                : null);
-        var parsedArgs = args;
-        int end = Arrays.asList(args).indexOf("--");
-        if (end >= 0 && wanted.contains("watch")) {
-            command = List.of(args).subList(end + 1, args.length);
-            parsedArgs = Arrays.copyOf(args, end);
-        }
-        return flushOutput(
-                hasConflictingVariable(environment, parsedArgs)
-                        ? CommandException.ERROR
-                        : CommandRunner.run(line, COMMANDS.keySet(), parsedArgs));
+        variables = new FlagVariables(line.getCommandSpec(), environment);
+        var all = new ArrayList<>(variables.arguments());
+        all.addAll(List.of(args));
+        return flushOutput(CommandRunner.run(line, COMMANDS.keySet(), all.toArray(String[]::new)));
+    }
+
+    /** Returns the commands that must be registered if the first word of the command line is this one. */
+    private static Collection<String> commandsFor(String word) {
+        var named = CommandParser.matching(word, List.copyOf(COMMANDS.keySet())).stream()
+                .filter(name -> name.equals(word) || !NOT_ABBREVIATED.contains(name))
+                .toList();
+        return named.size() == 1 && NEED_ALL_COMMANDS.contains(named.getFirst()) ? COMMANDS.keySet() : named;
+    }
+
+    FlagVariables variables() {
+        return Objects.requireNonNull(variables);
     }
 
     /** Lets every command accept the flags of this class. Only {@code actdctl options} lists them. */
@@ -220,30 +230,6 @@ public final class Actdctl extends CommandGroup {
             root.remove(flag)
                     .addOption(flag.toBuilder().scopeType(INHERIT).hidden(true).build());
         }
-    }
-
-    private static String variable(String flag) {
-        return VARIABLE_PREFIX + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
-    }
-
-    /** Whether a flag is set both on the command line and in the environment, which is an error (spec ctl.md §1.1). */
-    private static boolean hasConflictingVariable(Map<String, String> environment, String[] parsedArgs) {
-        for (var arg : parsedArgs) {
-            if (arg.equals("--")) break;
-            var name = arg.replaceFirst("=.*", "");
-            var flag =
-                    switch (name) {
-                        case "-w" -> "--write-out";
-                        case "-d" -> "--discovery-srv";
-                        default -> name;
-                    };
-            if (flag.equals("--version")) continue; // ETCDCTL_VERSION is common in build scripts, and is not a flag
-            if (!flag.startsWith("--") || flag.length() < 3 || !environment.containsKey(variable(flag))) continue;
-            System.err.println("Error: conflicting environment variable is shadowed by corresponding command-line flag"
-                    + " (either unset environment variable or disable flag): " + variable(flag));
-            return true;
-        }
-        return false;
     }
 
     /** Flushes the output and returns the exit status. A broken pipe is not an error; any other failure is. */
@@ -279,34 +265,29 @@ public final class Actdctl extends CommandGroup {
             throw CommandException.badArguments("KeyFile and CertFile must both be present[key: "
                     + (key == null ? "" : key) + ", cert: " + (cert == null ? "" : cert) + "]");
         }
-        for (var file : Arrays.asList(cacert, cert, key)) {
-            if (file != null && !Files.exists(file)) {
-                throw CommandException.badArguments("open " + file + ": no such file or directory");
-            }
-        }
-        return new TlsOptions(cacert, cert, key, skipVerify);
+        return new TlsOptions(file("cacert", cacert), file("cert", cert), file("key", key), skipVerify);
+    }
+
+    private static @Nullable Path file(String flag, @Nullable String name) {
+        if (name == null) return null;
+        if (name.isEmpty()) throw CommandException.badArguments("empty string is passed to --" + flag + " option");
+        if (Files.exists(Path.of(name))) return Path.of(name);
+        throw CommandException.badArguments("open " + name + ": no such file or directory");
     }
 
     RpcClient.Settings settings() {
         var name = user;
         var secret = password;
         int colon = user.indexOf(':');
-        if (secret == null && colon >= 0) {
+        if (password.isEmpty() && colon >= 0) {
             name = user.substring(0, colon);
             secret = user.substring(colon + 1);
-        }
-        if (secret == null && !user.isEmpty()) {
-            password = PasswordPrompt.read("Password: "); // a command may connect several times
+        } else if (password.isEmpty() && !user.isEmpty() && jwtToken.isEmpty()) {
+            password = passwords.read("Password: "); // a command may connect several times
             secret = password;
         }
         return new RpcClient.Settings(
-                urls(),
-                tls(),
-                GoText.duration("dial-timeout", dialTimeout),
-                timeout(),
-                name,
-                secret == null ? "" : secret,
-                jwtToken);
+                urls(), tls(), GoText.duration("dial-timeout", dialTimeout), timeout(), name, secret, jwtToken);
     }
 
     /** Settings that never authenticate, and wait for at most the dial timeout without reconnecting. */
@@ -331,7 +312,8 @@ public final class Actdctl extends CommandGroup {
 
     URI url(String endpoint) {
         try {
-            return RpcClient.endpoint(endpoint, insecureTransport && cacert == null && cert == null && !skipVerify);
+            boolean plain = insecureTransport && cacert == null && cert == null && !skipVerify;
+            return RpcClient.endpoint(endpoint, plain);
         } catch (IllegalArgumentException e) {
             throw CommandException.badArguments(String.valueOf(e.getMessage()));
         }

@@ -25,6 +25,7 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The base class of commands that call the servers and print the response in the requested format. */
@@ -55,6 +56,7 @@ abstract class ClientCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
+        flags().variables().requireNoConflict(parsed());
         if (!FORMATS.contains(format())) {
             throw new CommandException(CommandException.BAD_VALUE, "unsupported output format");
         }
@@ -87,6 +89,11 @@ abstract class ClientCommand implements Callable<Integer> {
 
     final Actdctl flags() {
         return (Actdctl) Objects.requireNonNull(spec).root().userObject();
+    }
+
+    /** Returns the parsed command line of this command, which has all flags. */
+    final ParseResult parsed() {
+        return Objects.requireNonNull(spec).commandLine().getParseResult();
     }
 
     final String format() {

@@ -7,6 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Recovers the exact bytes of command-line arguments. Java decodes arguments by the locale: without one, as in many
@@ -20,24 +24,41 @@ final class RawArguments {
 
     /** Returns the arguments, reread from {@code /proc} if decoding may have corrupted any. */
     static String[] recover(String[] args) {
-        for (var arg : args) {
-            if (arg.chars().anyMatch(c -> c > 0x7f || c == '?')) return reread(args);
-        }
-        return args;
+        if (Stream.of(args).noneMatch(RawArguments::mayBeCorrupt)) return args;
+        var all = reread("cmdline");
+        return all.size() < args.length
+                ? args
+                : all.subList(all.size() - args.length, all.size()).toArray(String[]::new);
     }
 
-    private static String[] reread(String[] args) {
+    /** Returns the environment variables, reread in the same way. */
+    static Map<String, String> recover(Map<String, String> environment) {
+        if (environment.values().stream().noneMatch(RawArguments::mayBeCorrupt)) return environment;
+        var recovered = new HashMap<>(environment);
+        for (var entry : reread("environ")) {
+            var nameAndValue = entry.split("=", 2);
+            if (nameAndValue.length == 2) recovered.put(nameAndValue[0], nameAndValue[1]);
+        }
+        return recovered;
+    }
+
+    private static boolean mayBeCorrupt(String decoded) {
+        return decoded.chars().anyMatch(c -> c > 0x7f || c == '?');
+    }
+
+    /** Returns the strings in a file of this process, or none on a system without {@code /proc}. */
+    private static List<String> reread(String file) {
+        var all = new ArrayList<String>();
         try {
-            var all = new ArrayList<String>();
-            var line = Files.readAllBytes(Path.of("/proc/self/cmdline"));
-            for (int from = 0, at = 0; at < line.length; at++) {
-                if (line[at] != 0) continue;
-                all.add(text(ByteString.copyFrom(line, from, at - from)));
+            var bytes = Files.readAllBytes(Path.of("/proc/self", file));
+            for (int from = 0, at = 0; at < bytes.length; at++) {
+                if (bytes[at] != 0) continue;
+                all.add(text(ByteString.copyFrom(bytes, from, at - from)));
                 from = at + 1;
             }
-            return all.subList(all.size() - args.length, all.size()).toArray(String[]::new);
+            return all;
         } catch (IOException e) {
-            return args;
+            return List.of();
         }
     }
 

@@ -2,6 +2,8 @@ package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandParser;
+import io.actd.extensions.SavedText;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.Compare.CompareResult;
 import io.actd.protocol.api.Compare.CompareTarget;
@@ -41,6 +43,9 @@ final class TxnCommand extends ClientCommand {
     private static final int BAD_INPUT = 3;
     private static final Pattern COMPARE =
             Pattern.compile("([^()]*)\\((.*?)\\)\\s*([<>=!]+)\\s*(\"(?:[^\"\\\\]++|\\\\.)*+\")\\s*");
+
+    /** A byte order mark, or the null byte of an ASCII character. */
+    private static final Pattern UTF_16 = Pattern.compile("\\xff\\xfe|\\xfe\\xff|.?\\x00");
 
     @Option(
             names = {"-i", "--interactive"},
@@ -84,18 +89,24 @@ final class TxnCommand extends ClientCommand {
         }
         var lines = new ArrayList<String>();
         try {
-            for (var line = input.readLine(); line == null || !line.isBlank(); line = input.readLine()) {
-                // Truncated input must not run a partial transaction.
-                if (line == null) {
-                    printError("unexpected end of input: each of the three sections must end with an empty line");
-                    throw new CommandException(BAD_INPUT, "EOF");
-                }
-                lines.add(RawArguments.text(ByteString.copyFrom(line.strip(), StandardCharsets.ISO_8859_1)));
-            }
+            for (var line = readLine(input); !line.isEmpty(); line = readLine(input)) lines.add(line);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return lines;
+    }
+
+    private static String readLine(BufferedReader input) throws IOException {
+        var line = input.readLine();
+        // Truncated input must not run a partial transaction.
+        if (line == null) {
+            printError("unexpected end of input: each of the three sections must end with an empty line");
+            throw new CommandException(BAD_INPUT, "EOF");
+        }
+        if (UTF_16.matcher(line).lookingAt()) {
+            throw new CommandException(BAD_INPUT, "the input is in UTF-16: save it as UTF-8");
+        }
+        return SavedText.clean(RawArguments.text(ByteString.copyFrom(line.strip(), StandardCharsets.ISO_8859_1)));
     }
 
     static Compare compare(String line) {
@@ -150,7 +161,7 @@ final class TxnCommand extends ClientCommand {
     }
 
     private <V extends ClientCommand> V parse(V command, String... args) {
-        var parsed = new CommandLine(command).parseArgs(args);
+        var parsed = CommandParser.configure(new CommandLine(command)).parseArgs(args);
         if (parsed.hasMatchedOption("--backup")) {
             throw new CommandException(BAD_INPUT, "a txn cannot read from a backup");
         }

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
-import io.actd.cli.common.CommandException;
 import io.actd.cli.common.CommandGroup;
+import io.actd.extensions.SavedText;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleGetRequest;
 import io.actd.protocol.api.AuthUserAddRequest;
@@ -13,10 +13,6 @@ import io.actd.protocol.api.AuthUserGrantRoleRequest;
 import io.actd.protocol.api.AuthUserListRequest;
 import io.actd.protocol.api.AuthUserRevokeRoleRequest;
 import io.actd.protocol.auth.UserAddOptions;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -42,13 +38,16 @@ final class UserCommands extends CommandGroup {
         boolean interactive = true;
 
         final String readPassword(String user) {
-            if (interactive) return PasswordPrompt.readNew(user);
-            try {
-                var line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-                return line == null ? "" : line;
-            } catch (IOException e) {
-                throw CommandException.error("no password on standard input: " + e.getMessage());
-            }
+            var passwords = flags().passwords;
+            return checked(interactive ? passwords.readNew(user) : passwords.readLine());
+        }
+
+        /** Refuses a new password with characters that its user would not type at the login. */
+        static String checked(String password) {
+            if (password.equals(SavedText.clean(password)) && !password.contains("\0")) return password;
+            throw badArguments(
+                    "the password has a byte order mark, a line end such as a carriage return, or a null byte:"
+                            + " save its file as UTF-8 without them");
         }
     }
 
@@ -77,10 +76,10 @@ final class UserCommands extends CommandGroup {
                 }
                 request.setName(name);
             } else if (!newPassword.isEmpty()) {
-                request.setName(name).setPassword(newPassword);
+                request.setName(name).setPassword(checked(newPassword));
             } else if (colon >= 0) {
                 if (colon == 0) throw badArguments("empty user name is not allowed");
-                request.setName(name.substring(0, colon)).setPassword(name.substring(colon + 1));
+                request.setName(name.substring(0, colon)).setPassword(checked(name.substring(colon + 1)));
             } else {
                 request.setName(name).setPassword(readPassword(name));
             }

@@ -1,7 +1,9 @@
 package io.actd.cli.actdctl;
 
 import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandParser;
 import io.actd.cli.common.CommandRunner;
+import io.actd.extensions.SavedText;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
 import io.actd.grpc.client.RpcStream;
@@ -13,10 +15,7 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.grpc.Status.Code;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,15 +61,29 @@ final class WatchCommand extends ClientCommand {
 
     private final Set<RpcStream<WatchRequest, WatchResponse>> open = ConcurrentHashMap.newKeySet();
 
+    /** The command that runs for each event; empty for none. */
+    private List<String> command = List.of();
+
     @Override
     void run() throws InterruptedException {
         requireFormat("simple", "json", "fields");
+        separateCommand();
         if (interactive) readCommands();
         else watch(this);
     }
 
+    /** Moves the arguments after {@code --} from {@link #args} to {@link #command}. */
+    private void separateCommand() {
+        var words = parsed().originalArgs();
+        int dashes = words.indexOf("--");
+        if (dashes < 0) return;
+        command = words.subList(dashes + 1, words.size());
+        args = args.subList(0, args.size() - command.size());
+    }
+
     private void readCommands() {
-        try (var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+        try {
+            var lines = new SavedText(System.in);
             for (var line = lines.readLine(); line != null; line = lines.readLine()) {
                 runInteractive(GoText.splitArgs(line));
             }
@@ -91,8 +104,10 @@ final class WatchCommand extends ClientCommand {
             case "watch" -> {
                 var other = new WatchCommand();
                 try {
-                    new CommandLine(other)
+                    CommandParser.configure(new CommandLine(other))
                             .parseArgs(line.subList(1, line.size()).toArray(String[]::new));
+                    other.command = command;
+                    other.separateCommand();
                     range(other);
                 } catch (ParameterException | CommandException e) {
                     printError("Invalid command " + String.join(" ", line) + " (" + e.getMessage() + ")");
@@ -113,15 +128,15 @@ final class WatchCommand extends ClientCommand {
         }
     }
 
-    private static List<String> keys(WatchCommand options) {
-        var key = System.getenv("ETCDCTL_WATCH_KEY");
-        if (key == null) return options.args;
+    private List<String> keys(WatchCommand options) {
+        var key = flags().variables().value("ETCDCTL_WATCH_KEY");
+        if (key.isEmpty()) return options.args;
         if (!options.args.isEmpty()) throw badArguments("bad number of arguments (found conflicting environment key)");
-        var end = System.getenv("ETCDCTL_WATCH_RANGE_END");
-        return end == null ? List.of(key) : List.of(key, end);
+        var end = flags().variables().value("ETCDCTL_WATCH_RANGE_END");
+        return end.isEmpty() ? List.of(key) : List.of(key, end);
     }
 
-    private static Range range(WatchCommand options) {
+    private Range range(WatchCommand options) {
         var keys = keys(options);
         if (keys.isEmpty() || keys.size() > 2 || (keys.size() == 2 && options.prefix)) {
             throw badArguments("bad number of arguments");
@@ -150,7 +165,7 @@ final class WatchCommand extends ClientCommand {
                     started = true;
                     var unseen = position.advance(next);
                     boolean wanted = next.getEventsCount() > 0 || options.progressNotify || next.getWatchId() < 0;
-                    if (unseen != null && wanted) printEvents(unseen);
+                    if (unseen != null && wanted) printEvents(unseen, options.command);
                 }
             } catch (RpcException e) {
                 if (e.code() != Code.UNAVAILABLE || !(started || EtcdError.isRefusal(e.text()))) throw e;
@@ -167,7 +182,7 @@ final class WatchCommand extends ClientCommand {
         return new CommandException(CANCELED, "watch is canceled by the server");
     }
 
-    private synchronized void printEvents(WatchResponse response) {
+    private synchronized void printEvents(WatchResponse response, List<String> eventCommand) {
         if (response.getCreated() && response.getEventsCount() == 0) return;
         boolean progress = response.getEventsCount() == 0;
         switch (format()) {
@@ -186,7 +201,7 @@ final class WatchCommand extends ClientCommand {
             default -> println(json(response));
         }
         flush();
-        if (!flags().command.isEmpty()) response.getEventsList().forEach(event -> execute(event, response));
+        if (!eventCommand.isEmpty()) response.getEventsList().forEach(event -> execute(eventCommand, event, response));
     }
 
     private void simple(Event event) {
@@ -205,9 +220,9 @@ final class WatchCommand extends ClientCommand {
                 .put("CancelReason", response.getCancelReason());
     }
 
-    private void execute(Event event, WatchResponse response) {
+    private static void execute(List<String> command, Event event, WatchResponse response) {
         try {
-            var process = new ProcessBuilder(flags().command).inheritIO();
+            var process = new ProcessBuilder(command).inheritIO();
             var environment = process.environment();
             environment.put(
                     "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()));
@@ -217,10 +232,10 @@ final class WatchCommand extends ClientCommand {
             environment.put("ETCD_WATCH_VALUE", GoText.quote(event.getKv().getValue()));
             int code = process.start().waitFor();
             if (code != 0) {
-                throw CommandException.error("command " + flags().command + " error (exit status " + code + ")");
+                throw CommandException.error("command " + command + " error (exit status " + code + ")");
             }
         } catch (IOException e) {
-            throw CommandException.error("command " + flags().command + " error (" + e.getMessage() + ")");
+            throw CommandException.error("command " + command + " error (" + e.getMessage() + ")");
         } catch (InterruptedException e) {
             throw CommandException.error("interrupted");
         }

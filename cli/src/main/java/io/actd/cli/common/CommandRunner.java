@@ -10,6 +10,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Runs a command with the exit status and error texts of etcd's tools, which scripts expect. */
@@ -45,12 +47,13 @@ public final class CommandRunner {
         line.setUsageHelpWidth(110);
         line.setUsageHelpAutoWidth(Boolean.getBoolean("actd.screen"));
         line.setHelpFactory(Synopsis::new);
-        line.setExpandAtFiles(false);
-        line.setPosixClusteredShortOptionsAllowed(false);
+        CommandParser.configure(line);
+        var strategy = line.getExecutionStrategy();
+        line.setExecutionStrategy(parsed -> strategy.execute(requireAllMatched(parsed)));
         line.setParameterExceptionHandler((failure, given) -> onUsageError(failure, subcommands));
         line.setExecutionExceptionHandler((failure, failed, parsed) -> onFailure(failure, failed.getErr()));
         try {
-            return line.execute(splitShortOption(args));
+            return line.execute(CommandParser.commandFirst(line, List.of(args)).toArray(String[]::new));
         } catch (OutOfMemoryError e) {
             long mib = Runtime.getRuntime().maxMemory() >> 20;
             var advice = "out of memory with a heap of " + mib + " MiB: set a larger one, such as ACTD_JAVA_OPTS=-Xmx"
@@ -59,15 +62,16 @@ public final class CommandRunner {
         }
     }
 
-    /** Makes {@code -wjson} the same as {@code -w json}. */
-    private static String[] splitShortOption(String[] args) {
-        var words = args.clone();
-        for (int i = 0; i < words.length && !words[i].equals("--"); i++) {
-            if (words[i].startsWith("-w") && words[i].length() > 2 && words[i].charAt(2) != '=') {
-                words[i] = "-w=" + words[i].substring(2);
-            }
+    /**
+     * Rejects what picocli overlooks after {@code -h}. Otherwise {@code put KEY -hello} would succeed, and write
+     * nothing.
+     */
+    private static ParseResult requireAllMatched(ParseResult parsed) {
+        for (var command : parsed.asCommandLineList()) {
+            var unmatched = command.getUnmatchedArguments();
+            if (!unmatched.isEmpty()) throw new UnmatchedArgumentException(command, unmatched);
         }
-        return words;
+        return parsed;
     }
 
     private static int onUsageError(ParameterException failure, Collection<String> rootCommands) {

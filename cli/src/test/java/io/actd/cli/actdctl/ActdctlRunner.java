@@ -33,7 +33,11 @@ record ActdctlRunner(String endpoint) {
         return runWith(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), args);
     }
 
-    synchronized Result runWith(InputStream input, String... args) {
+    Result runWith(InputStream input, String... args) {
+        return runWith(environment(args), input, args);
+    }
+
+    synchronized Result runWith(Map<String, String> variables, InputStream input, String... args) {
         var in = System.in;
         var err = System.err;
         var errors = new ByteArrayOutputStream();
@@ -43,7 +47,7 @@ record ActdctlRunner(String endpoint) {
         System.setIn(input);
         System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
         try {
-            int code = tool.execute(environment(args), args);
+            int code = tool.execute(variables, args);
             return new Result(code, out.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
         } finally {
             System.setIn(in);

@@ -1,0 +1,56 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.extensions.SavedText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * The {@code ETCDCTL_…} variables, which stand for the global flags (spec ctl.md §1.1). An empty one counts as unset.
+ * They are not picocli's default values, because it would expand <code>${…}</code> in those.
+ *
+ * @param root the command that declares the global flags
+ */
+record FlagVariables(CommandSpec root, Map<String, String> environment) {
+    /** Returns the value of a variable, or "" if it is not set. */
+    String value(String name) {
+        return SavedText.clean(environment.getOrDefault(name, ""));
+    }
+
+    /** Returns the variables of the global flags as arguments. */
+    List<String> arguments() {
+        var arguments = new ArrayList<String>();
+        for (var flag : root.options()) {
+            if (flag.usageHelp() || flag.versionHelp()) continue;
+            var value = value(name(flag));
+            if (!value.isEmpty()) arguments.add(flag.longestName() + "=" + value);
+        }
+        return arguments;
+    }
+
+    /**
+     * Checks a command line to which the {@link #arguments} were added.
+     *
+     * @throws CommandException if it has a flag that a variable sets too
+     */
+    void requireNoConflict(ParseResult parsed) {
+        var given =
+                parsed.matchedOptions().stream().map(OptionSpec::longestName).toList();
+        for (var argument : arguments()) {
+            var flag = argument.substring(0, argument.indexOf('='));
+            if (given.indexOf(flag) == given.lastIndexOf(flag)) continue;
+            throw CommandException.error(
+                    "conflicting environment variable is shadowed by corresponding command-line flag"
+                            + " (either unset environment variable or disable flag): " + name(root.findOption(flag)));
+        }
+    }
+
+    private static String name(OptionSpec flag) {
+        return "ETCDCTL_" + flag.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+    }
+}
