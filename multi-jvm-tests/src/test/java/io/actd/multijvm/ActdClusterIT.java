@@ -10,6 +10,9 @@ import io.actd.testkit.Etcd;
 import io.actd.testkit.LogLines;
 import io.actd.testkit.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,6 +48,17 @@ class ActdClusterIT {
             List<ProcessHandle> descendants = process.descendants().toList();
             process.destroyForcibly();
             descendants.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
+    void portInUse_stopsTheClusterAndNamesTheRemedy() throws Exception {
+        try (var other = new ServerSocket(ports[0], 1, InetAddress.getLoopbackAddress())) {
+            Process cluster = launch("cluster.log", SCRIPT, "--data", data(), "--ports", allPorts());
+            Await.until("the script ends", () -> !cluster.isAlive());
+            var log = Files.readString(dir.resolve("cluster.log"));
+            assertEquals(1, cluster.exitValue(), log);
+            assertTrue(log.contains(other.getLocalPort() + ": bind") && log.contains("ports with --ports"), log);
         }
     }
 

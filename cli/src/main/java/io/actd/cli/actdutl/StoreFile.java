@@ -18,7 +18,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.LongConsumer;
 
@@ -30,6 +32,19 @@ public record StoreFile(Path path, BoltFile file) implements Closeable {
     private static final int SHA256_BYTES = 32;
     private static final int SECTOR_BYTES = 512;
     private static final int READ_BYTES = 256 << 10;
+
+    /**
+     * The formats in which backup jobs pack a snapshot, by a pattern for their first bytes. A store begins with zeros.
+     */
+    private static final Map<String, String> PACKED = Map.of(
+            "1f8b", "compressed with gzip",
+            "28b52ffd", "compressed with zstd",
+            "fd377a585a", "compressed with xz",
+            "425a68", "compressed with bzip2",
+            "04224d18", "compressed with lz4",
+            "504b0304", "a zip archive",
+            "377abcaf", "a 7z archive",
+            "(?!00).{514}7573746172", "a tar archive");
 
     static StoreFile open(Path path) throws IOException {
         requireFile(path);
@@ -48,10 +63,16 @@ public record StoreFile(Path path, BoltFile file) implements Closeable {
         return latest.get();
     }
 
-    private static void requireFile(Path path) {
+    private static void requireFile(Path path) throws IOException {
         if (Files.isDirectory(path)) {
             throw CommandException.error(
                     path + " is a directory: specify a snapshot, or the file member/snap/db of etcd");
+        }
+        var start = HexFormat.of()
+                .formatHex(MoreFiles.asByteSource(path).slice(0, 512).read());
+        for (var format : PACKED.entrySet()) {
+            if (!start.matches(format.getKey() + ".*")) continue;
+            throw CommandException.error(path + " is " + format.getValue() + ": unpack it first");
         }
     }
 

@@ -38,6 +38,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -189,6 +192,15 @@ class ActdutlTest {
         Files.write(snapshot, Arrays.copyOf(whole, 10_000));
         assertFails(1, "snapshot missing hash but --skip-hash-check=false", restore());
         assertFails(1, "corrupt at page 2: the file ends here", restore("--skip-hash-check"));
+        try (var packed = new GZIPOutputStream(Files.newOutputStream(snapshot))) {
+            packed.write(whole);
+        }
+        assertFails(1, snapshot + " is compressed with gzip: unpack it first", restore());
+        assertFails(1, snapshot + " is compressed with gzip", restore("--skip-hash-check"));
+        try (var packed = new ZipOutputStream(Files.newOutputStream(snapshot))) {
+            packed.putNextEntry(new ZipEntry("s.db"));
+        }
+        assertFails(1, snapshot + " is a zip archive", restore());
         Files.writeString(snapshot, "something else");
         assertFails(1, "not a file of bbolt", restore("--skip-hash-check"));
         assertEquals(List.of("s.db"), List.copyOf(files()));
