@@ -56,7 +56,10 @@ public enum Feature {
     INCARNATION_ORIGIN(21, "0.7.0"),
 
     /** A snapshot for a follower has compressed values as the sender's store has them. */
-    COMPRESSED_SNAPSHOTS(22, "0.7.0");
+    COMPRESSED_SNAPSHOTS(22, "0.7.0"),
+
+    /** A token can be revoked. */
+    LOGOUT(23, "0.7.0");
 
     private final int level;
     private final String since;
@@ -117,6 +120,7 @@ public enum Feature {
             case QUOTA_SET, UNDO, MEMBERSHIP_SET, MEMBER_DRAIN, MANAGED_UPDATE -> EXTENSIONS;
             case STANDBY_UPDATE -> STANDBY;
             case REVISION_JUMP -> REVISION_JUMP;
+            case TOKEN_REVOKE -> LOGOUT;
         };
     }
 

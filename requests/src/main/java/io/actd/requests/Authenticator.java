@@ -9,6 +9,7 @@ import io.actd.requests.Caller.Credentials;
 import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.auth.AuthChecks;
 import io.actd.statemachine.auth.AuthState;
+import io.actd.statemachine.auth.RevokedTokens;
 import io.actd.statemachine.auth.SimpleTokens;
 import io.actd.statemachine.operation.AuthInfo;
 import java.time.Duration;
@@ -52,13 +53,16 @@ record Authenticator(ReadApi member, AuthConfig config) {
         return token != null && token.startsWith(TokenProvider.STATUS_PREFIX);
     }
 
-    /** Returns the claims of the caller's JWT, or null unless it has one that is verified and valid. */
+    /** Returns the claims of the caller's JWT, or null unless it has one that is verified, valid and not revoked. */
     private @Nullable JwtClaims claims(Caller caller) {
         if (needsVerification(caller) || !(caller.credentials() instanceof Credentials.Presented presented)) {
             return null;
         }
         var verification = presented.verification;
-        return verification == null ? null : verification.claims();
+        var claims = verification == null ? null : verification.claims();
+        if (claims == null || presented.token == null) return null;
+        var revoked = RevokedTokens.of(member.state().current());
+        return revoked.contains(claims.login().user(), presented.token) ? null : claims;
     }
 
     /**

@@ -44,6 +44,11 @@ public sealed interface TokenProvider {
         /** Returns the claims of the token, or null if the token is invalid or has expired by now. */
         @Nullable
         JwtClaims claims();
+
+        /** Returns when a valid token expires, in milliseconds since the epoch. */
+        default long expiresAtMillis() {
+            return Long.MAX_VALUE;
+        }
     }
 
     /** No tokens: users authenticate with client certificates. */

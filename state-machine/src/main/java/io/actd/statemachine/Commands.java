@@ -9,6 +9,7 @@ import io.actd.statemachine.alarm.AlarmChange;
 import io.actd.statemachine.auth.AuthCommand;
 import io.actd.statemachine.auth.RoleCommands;
 import io.actd.statemachine.auth.TokenAdd;
+import io.actd.statemachine.auth.TokenRevoke;
 import io.actd.statemachine.auth.UserCommands;
 import io.actd.statemachine.cluster.ClusterCommands;
 import io.actd.statemachine.kv.Compact;
@@ -99,6 +100,7 @@ public final class Commands {
             case ALARM -> new AlarmChange(entry.getAlarm());
             case AUTHENTICATE ->
                 new TokenAdd(entry.getAuthenticate(), entry.getHeader().getAuthRevision());
+            case TOKEN_REVOKE -> new TokenRevoke(entry.getTokenRevoke());
             case AUTH_ENABLE -> new AuthCommand.Enable(entry.getAuthEnable());
             case AUTH_DISABLE -> new AuthCommand.Disable(entry.getAuthDisable());
             case AUTH_USER_ADD -> new UserCommands.Add(entry.getAuthUserAdd());

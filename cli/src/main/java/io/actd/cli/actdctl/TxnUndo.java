@@ -3,15 +3,12 @@ package io.actd.cli.actdctl;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import io.actd.cli.actdctl.ClientCommand.Range;
-import io.actd.cli.common.CommandException;
 import io.actd.cli.common.ProgressBar;
 import io.actd.extensions.timetravel.FirstEvents;
-import io.actd.extensions.timetravel.ProtectedKey;
 import io.actd.extensions.timetravel.UndoChanges;
 import io.actd.grpc.client.RpcException;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.RequestException;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrpc;
@@ -58,8 +55,9 @@ final class TxnUndo implements AutoCloseable {
     UndoResponse plan(
             History.Keys old, List<Range> ranges, ChangeFilter filter, long maxEvents, boolean allowProtected) {
         var events = new FirstEvents(maxEvents);
+        var protection = new ProtectionCheck(command);
         var changes = new UndoChanges(id -> leaseExists.computeIfAbsent(id, this::hasLease), event -> {
-            if (!allowProtected) requireUnprotected(event);
+            if (!allowProtected) protection.add(event.getKv());
             events.add(event);
             var current = KeyValue.newBuilder().setModRevision(event.getPrevKv().getModRevision());
             (event.getType() == Event.EventType.DELETE ? deletes : puts)
@@ -72,17 +70,10 @@ final class TxnUndo implements AutoCloseable {
                 progress.add(1);
             });
         }
+        protection.finish();
         var preview = changes.counts().addAllEvents(events.list());
         preview.getHeaderBuilder().setRevision(live.revision());
         return preview.build();
-    }
-
-    private static void requireUnprotected(Event change) {
-        try {
-            ProtectedKey.requireUnprotected(change);
-        } catch (RequestException e) {
-            throw CommandException.error(Objects.requireNonNull(e.getMessage()));
-        }
     }
 
     private boolean hasLease(long id) {

@@ -91,10 +91,10 @@ class TimeTravelCommandsTest {
         assertEquals(
                 """
                 Back to revision N: 1 to create, 1 to update, 1 to delete
+                - "u/c" "3"
                 - "u/a" "2"
                 + "u/a" "1"
                 + "u/b" "1"
-                - "u/c" "3"
                 """,
                 tool.run("undo", "u/", "--to", time, "--dry-run").out().replaceAll("revision [0-9]+", "revision N"));
         assertEquals(1, tool.runWith("n\n", "undo", "u/", "--to", time).exitCode());
@@ -121,6 +121,7 @@ class TimeTravelCommandsTest {
 
     @Test
     void undoOfAQueueItem_isRefusedUnlessExcludedOrAllowed() {
+        tool.run("put", "q/last", "1");
         tool.run("put", "q/items/0000000000000001", "job");
         var undo = "undo q/ --yes --to " + damage("q/");
         tool.run("del", "q/items/", "--prefix");

@@ -17,6 +17,7 @@ import io.actd.extensions.doctor.Diagnose;
 import io.actd.extensions.doctor.StatusAuthenticate;
 import io.actd.extensions.inspection.Decode;
 import io.actd.extensions.inspection.LeaseList;
+import io.actd.extensions.logout.Logout;
 import io.actd.extensions.quota.QuotaList;
 import io.actd.extensions.timetravel.RevisionAt;
 import io.actd.extensions.timetravel.Undo;
@@ -67,7 +68,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AdmissionConformanceTest {
     /** What succeeds without credentials. */
     private static final Set<Class<?>> FOR_ANYBODY =
-            Set.of(Authenticate.class, StatusAuthenticate.class, AuthQuery.Status.class);
+            Set.of(Authenticate.class, StatusAuthenticate.class, Logout.class, AuthQuery.Status.class);
 
     /** What succeeds for a user without permissions, but must still reveal no secret. */
     private static final Set<Class<?>> FOR_ANY_USER = Set.of(

@@ -21,6 +21,7 @@ final class ReadOnlyStep implements ApplyStep {
     private static final Set<CommandCase> ALLOWED = EnumSet.of(
             CommandCase.STANDBY_UPDATE,
             CommandCase.AUTHENTICATE,
+            CommandCase.TOKEN_REVOKE,
             CommandCase.ALARM,
             CommandCase.CLUSTER_VERSION_SET,
             CommandCase.CLUSTER_MEMBER_ATTR_SET,

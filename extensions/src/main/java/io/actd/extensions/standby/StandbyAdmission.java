@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) implements CallListener {
     /** The methods that work before the standby has the source's users, when anybody may call them. */
     private static final Set<String> ALWAYS =
-            Set.of("Authenticate", "StatusAuthenticate", "AuthStatus", "MemberList", "StandbyChange");
+            Set.of("Authenticate", "StatusAuthenticate", "Logout", "AuthStatus", "MemberList", "StandbyChange");
 
     /** The methods that concern only the standby's own members. */
     private static final Set<String> MAINTENANCE = Set.of(

@@ -17,7 +17,10 @@ import io.actd.statemachine.operation.Operation;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code RevisionAt}, {@code Changes} and {@code Undo}, and provides {@link UndoableDeletes}. */
+/**
+ * Serves {@code RevisionAt}, {@code Changes}, {@code Undo} and {@code CheckProtected}, and provides
+ * {@link UndoableDeletes}.
+ */
 public final class TimeTravelExtension implements Extension, StateExtension {
     static final Bucket BUCKET = Bucket.EXTENSION_13;
 
@@ -51,6 +54,7 @@ public final class TimeTravelExtension implements Extension, StateExtension {
         setup.addMethod(RpcMethod.of(ExtensionGrpc.getRevisionAtMethod(), RevisionAt::new));
         setup.addMethod(RpcMethod.of(ExtensionGrpc.getChangesMethod(), Changes::new));
         setup.addMethod(RpcMethod.forCaller(ExtensionGrpc.getUndoMethod(), TimeTravelExtension::undo));
+        setup.addMethod(RpcMethod.of(ExtensionGrpc.getCheckProtectedMethod(), CheckProtected::new));
         setup.provide(UndoableDeletes.class, new UndoableDeletes());
     }
 

@@ -12,6 +12,7 @@ import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.State;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -94,7 +95,12 @@ final class UndoPlan {
     /** Throws {@link RequestException} if the undo would change a {@link ProtectedKey}. Blocking I/O. */
     void requireUnprotected() {
         forEach(
-                key -> ProtectedKey.isCandidate(new String(key, StandardCharsets.ISO_8859_1)),
-                ProtectedKey::requireUnprotected);
+                key -> KeyProtection.isCandidate(new String(key, StandardCharsets.ISO_8859_1)),
+                protection()::requireUnprotected);
+    }
+
+    /** Returns a check that takes its evidence from the keys before and after the undo. */
+    KeyProtection protection() {
+        return new KeyProtection(new Neighbors(store, List.of(revision, request.getToRevision()), List.of()));
     }
 }

@@ -68,8 +68,9 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
 
     private static UndoResponse.Builder preview(UndoPlan plan, FirstEvents events) {
         plan.check();
+        var protection = plan.protection();
         return plan.forEach(change -> {
-            ProtectedKey.requireUnprotected(change);
+            protection.requireUnprotected(change);
             events.add(change);
         });
     }

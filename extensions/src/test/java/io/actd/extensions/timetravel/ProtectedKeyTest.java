@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.protocol.RequestException;
+import io.actd.protocol.extension.CheckProtectedRequest;
+import io.actd.protocol.extension.CheckProtectedResponse;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.statemachine.StateMachineFixture;
@@ -49,7 +51,7 @@ class ProtectedKeyTest {
                 new Key("p/projection/total/slices-0000-0511", "42:7:cart|1", 0, "Pekko projection"),
                 new Key("p/snapshot-chunk/a\0" + FIRST + "/u/0", "", 0, "journal"),
                 new Key("p/cluster/shop/id", UUID, 0, "Pekko cluster"),
-                new Key("p/cluster/shop/nodes/n", "", LEASE, "Pekko cluster"),
+                new Key("p/cluster/shop/nodes/pekko://shop@b:1", UUID, LEASE, "Pekko cluster"),
                 new Key("p/lease/singleton", "owner\n" + UUID, LEASE, "lock"),
                 new Key("mutex/7ab", "", LEASE, "lock"),
                 new Key("leader/7ab-12", "me", LEASE, "election"),
@@ -85,12 +87,16 @@ class ProtectedKeyTest {
     @MethodSource("protectedKeys")
     void protectedKey_isNeitherDeletedNorRestoredUnlessTheUndoIsInTheLog(Key key) {
         machine.grant(LEASE, 60);
+        machine.put("p/journal/a\0highest", FIRST);
+        machine.put(put("p/cluster/shop/nodes/pekko://shop@a:1", UUID).setLease(LEASE));
+        machine.put(key.name.equals("work/last") ? "work/items/" + FIRST : "work/last", "1");
         machine.put(put(key.name, key.value).setLease(key.lease));
         assertRefused(key.reason);
         machine.put("other", "");
         assertAccepted();
         machine.delete(delete(key.name));
         assertRefused(key.reason);
+        assertTrue(check(key).getReason().contains(key.reason));
         assertEquals(
                 1,
                 ok(UndoResponse.class, machine.apply(command().setUndo(undoLast())))
@@ -125,5 +131,79 @@ class ProtectedKeyTest {
         machine.put(put("mutex/7ab", "").setLease(LEASE));
         machine.revoke(LEASE);
         assertAccepted();
+    }
+
+    private CheckProtectedResponse check(Key... keys) {
+        var request = CheckProtectedRequest.newBuilder();
+        for (var key : keys) {
+            request.addKvsBuilder()
+                    .setKey(bytes(key.name))
+                    .setValue(bytes(key.value))
+                    .setLease(key.lease);
+        }
+        return ok(CheckProtectedResponse.class, Operations.read(machine.state(), new CheckProtected(request.build())));
+    }
+
+    static Stream<Key> ordinaryKeys() {
+        return Stream.of(
+                new Key("builds/last", "1", 0, ""),
+                new Key("infra/cluster/prod/id", UUID, 0, ""),
+                new Key("infra/cluster/prod/nodes/a", UUID, LEASE, ""),
+                new Key("maps/projection/web/epsg", "3857", 0, ""),
+                new Key("shop/items/0000000000000042", "a lamp", 0, ""),
+                new Key("papers/journal-id/nature", "0028-0836", 0, ""),
+                new Key("app/state/user\0profile", "", 0, ""),
+                new Key("diary/journal/ann\0monday", "", 0, ""),
+                new Key("dhcp/lease/10.0.0.1", UUID, LEASE, ""));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ordinaryKeys")
+    void keyThatOnlyHasASimilarName_canBeUndoneAndImported(Key key) {
+        machine.grant(LEASE, 60);
+        for (var neighbor : List.of("maps/journal/today", "maps/state/a", "builds/items/x", "shop/last")) {
+            machine.put(neighbor, "7");
+        }
+        machine.put(put(key.name, key.value).setLease(key.lease));
+        assertAccepted();
+        machine.delete(delete(key.name));
+        assertAccepted();
+        assertEquals("", check(key).getReason());
+    }
+
+    @Test
+    void queueThatIsDeletedWhole_isItsOwnEvidence() {
+        var item = new Key("work/items/" + FIRST, "", 0, "");
+        var counter = new Key("work/last", "1", 0, "");
+        assertEquals(bytes(item.name), check(item, counter).getKey());
+
+        machine.put(item.name, item.value);
+        machine.put(counter.name, counter.value);
+        machine.delete(delete("work/").setRangeEnd(bytes("work0")));
+        assertRefused("queue");
+    }
+
+    @Test
+    void importWithoutLeases_cannotOverwriteALock() {
+        machine.grant(LEASE, 60);
+        machine.put(put("mutex/7ab", "").setLease(LEASE));
+        assertTrue(check(new Key("mutex/7ab", "", 0, "")).getReason().contains("lock"));
+    }
+
+    @Test
+    void previewWithMoreChangesThanItsLimit_showsTheDeletesFirst() {
+        for (var key : List.of("a", "b", "c")) machine.put(key, "");
+        long revision = machine.state().store().revision();
+        machine.delete(delete("a").setRangeEnd(bytes("d")));
+        for (var key : List.of("y", "z")) machine.put(key, "");
+
+        var request = undoLast().toBuilder().setToRevision(revision).setLimit(3).build();
+        var preview = ok(UndoResponse.class, Operations.read(machine.state(), new UndoPreview(request, 0)));
+        assertEquals(
+                List.of("DELETE y", "DELETE z", "PUT a"),
+                preview.getEventsList().stream()
+                        .map(event ->
+                                event.getType() + " " + event.getKv().getKey().toStringUtf8())
+                        .toList());
     }
 }

@@ -6,6 +6,7 @@ import io.actd.extensions.backup.BackupExtension;
 import io.actd.extensions.console.ConsoleExtension;
 import io.actd.extensions.doctor.DoctorExtension;
 import io.actd.extensions.inspection.InspectionExtension;
+import io.actd.extensions.logout.LogoutExtension;
 import io.actd.extensions.managed.ManagedExtension;
 import io.actd.extensions.plainhttp.PlainHttpExtension;
 import io.actd.extensions.quota.QuotaExtension;
@@ -38,6 +39,7 @@ public final class Extensions {
             new BackupExtension(),
             new DoctorExtension(),
             new InspectionExtension(),
+            new LogoutExtension(),
             new RegistryExtension(),
             new PlainHttpExtension(),
             new ConsoleExtension());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class AuditedFieldsTest {
     /** These may contain a secret. */
     private static final Set<String> SECRET =
-            Set.of("value", "password", "hashedPassword", "kvs", "text", "filter", "fingerprint_key");
+            Set.of("value", "password", "hashedPassword", "kvs", "text", "filter", "fingerprint_key", "token");
 
     /** These only select or shape the response, or refine a comparison. */
     private static final Set<String> UNIMPORTANT = Set.of("""

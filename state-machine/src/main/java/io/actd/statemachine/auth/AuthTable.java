@@ -24,12 +24,14 @@ public final class AuthTable {
 
     private final BufferedBackend backend;
     private final SimpleTokens tokens;
+    private final RevokedTokens revoked;
     private volatile AuthState state = AuthState.EMPTY;
 
     /** Loads the table. */
     public AuthTable(BufferedBackend backend, SimpleTokens tokens) {
         this.backend = backend;
         this.tokens = tokens;
+        this.revoked = new RevokedTokens(backend);
         backend.forEach(
                 Bucket.AUTH_USERS,
                 (key, record) -> state = current()
@@ -57,6 +59,10 @@ public final class AuthTable {
      */
     public SimpleTokens tokens() {
         return tokens;
+    }
+
+    RevokedTokens revoked() {
+        return revoked;
     }
 
     /** Returns the effect that makes a change, and responds with the message that {@code withHeader} returns. */

@@ -87,6 +87,15 @@ public final class SimpleTokens {
                 .ifPresent(idle -> logins.remove(idle.getKey()));
     }
 
+    /** Returns whether this member has the token, even if it has expired. */
+    public boolean contains(String token) {
+        return logins.containsKey(token);
+    }
+
+    void remove(String token) {
+        logins.remove(token);
+    }
+
     void removeAllOf(String user) {
         var name = ByteString.copyFromUtf8(user);
         logins.values().removeIf(login -> login.user.equals(name));
