@@ -51,8 +51,8 @@ public final class RpcException extends RuntimeException {
             case RequestException rejected
             when rejected.toFailure().detail().isEmpty() -> new RpcException(rejected.error());
             case RequestException rejected ->
-                new RpcException(
-                        new GrpcStatus(rejected.error().code(), Objects.requireNonNull(rejected.getMessage())));
+                new RpcException(new GrpcStatus(
+                        rejected.error().code(), KeyEscapes.unescape(Objects.requireNonNull(rejected.getMessage()))));
             case OverloadException overload ->
                 new RpcException(EtcdError.TOO_MANY_REQUESTS).retryAfter(overload.retryAfter());
             case ReadCompactedException compacted -> new RpcException(EtcdError.COMPACTED);
