@@ -84,7 +84,7 @@ final class PeerMessageRouter implements PeerListener {
     }
 
     private void onLeaving(long peer, PeerProto.Leaving leaving, MemberActors to) {
-        member.listener().onEvent(new MemberEvent.PeerLeft(leaving));
+        member.listener().onEvent(new MemberEvent.PeerLeft(peer, leaving));
         connections.recordShutdown(peer);
         to.raftNode().tell(new RaftNode.PeerLeft(peer));
     }

@@ -79,7 +79,12 @@ public sealed interface MemberEvent {
     record Leaving(PeerProto.Leaving.Builder lastMessage) implements MemberEvent {}
 
     /** A peer has shut down gracefully. */
-    record PeerLeft(PeerProto.Leaving lastMessage) implements MemberEvent {}
+    record PeerLeft(long peer, PeerProto.Leaving lastMessage) implements MemberEvent {}
+
+    /**
+     * A peer that this member has heard from has fallen silent, or is heard again. It may have shut down gracefully.
+     */
+    record PeerConnectionChanged(long peer, boolean connected) implements MemberEvent {}
 
     /**
      * A member of another cluster, or of another incarnation of this one, has answered at these peer URLs or has

@@ -2,6 +2,7 @@ package io.actd.actors.health;
 
 import com.google.common.collect.Sets;
 import io.actd.actors.api.HealthReport;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.OperationTimer;
 import io.actd.actors.api.ServiceStatus.Phase;
 import io.actd.actors.member.MemberApi;
@@ -14,7 +15,9 @@ import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.protocol.peer.PeerProto.Health;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
@@ -62,6 +65,9 @@ public final class DelayMonitor extends AbstractTimerBehavior<DelayMonitor.Comma
     private final DelaySampler delays;
     private double spread;
 
+    /** Whether each peer was connected at the last tick. It lacks those that never were. */
+    private final Map<Long, Boolean> connected = new HashMap<>();
+
     /** Negative until it is measured. */
     private long exemptLimitBytes = -1;
 
@@ -108,6 +114,21 @@ public final class DelayMonitor extends AbstractTimerBehavior<DelayMonitor.Comma
         var problems = delays.sample(now - dueNanos, now);
         announce(now);
         dependencies.onMeasured().accept(new Measurement.Progress(problems));
+        reportConnections();
+    }
+
+    private void reportConnections() {
+        var membership = member.state().membership();
+        var members = Sets.union(membership.voters(), membership.learners());
+        connected.keySet().retainAll(members);
+        for (long peer : members) {
+            boolean now = member.connections().isConnected(peer);
+            if (!now && !connected.containsKey(peer)) continue;
+            var before = connected.put(peer, now);
+            if (before != null && before != now) {
+                member.listener().onEvent(new MemberEvent.PeerConnectionChanged(peer, now));
+            }
+        }
     }
 
     private HealthReport report(boolean forPeers) {

@@ -21,6 +21,8 @@ import io.actd.statemachine.StateView;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.operation.AuthInfo;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,10 @@ final class EventRecorder {
     private final RecentHistory history;
     private final ElectionRecorder elections;
     private volatile boolean caughtUp;
+    private volatile boolean leads;
+
+    /** The peers that have shut down gracefully, and have not been heard since. */
+    private final Set<Long> stopped = ConcurrentHashMap.newKeySet();
 
     /**
      * The number of active alarms, which tells whether a command has changed one. Only the applier's events change it.
@@ -59,7 +65,10 @@ final class EventRecorder {
         switch (event) {
             case MemberEvent.Opened opened -> recordStart(opened.name());
             case MemberEvent.CaughtUp() -> caughtUp = true;
-            case MemberEvent.LeaderChanged(var status) -> elections.onStatus(status);
+            case MemberEvent.LeaderChanged(var status) -> {
+                leads = status.leader() == history.memberId();
+                elections.onStatus(status);
+            }
             case MemberEvent.LeaderDown() -> elections.onLeaderDown();
             case MemberEvent.ElectionStarted(var term, var isTransfer) -> elections.onCampaign(term, isTransfer);
             case MemberEvent.TransferStarted(var reason) -> elections.onTransfer(reason);
@@ -75,8 +84,8 @@ final class EventRecorder {
                 recordRepair("could not repair " + records(count), "no member had an intact copy");
             case MemberEvent.SnapshotDownloaded() -> recordDownload();
             case MemberEvent.Leaving(var lastMessage) -> recordStop(lastMessage);
-            case MemberEvent.PeerLeft(var lastMessage) ->
-                lastMessage.getEventsList().forEach(each -> history.addEvent(each.toBuilder()));
+            case MemberEvent.PeerLeft(var peer, var lastMessage) -> recordLeft(peer, lastMessage);
+            case MemberEvent.PeerConnectionChanged(var peer, var connected) -> recordConnection(peer, connected);
             case MemberEvent.OtherIncarnationSeen(var urls) -> urls.forEach(history.otherIncarnations()::add);
             case MemberEvent.FromExtension(ReadLogRequest backup) ->
                 history.backups().onReport(backup.getBackupAgeMillis());
@@ -101,6 +110,29 @@ final class EventRecorder {
         elections.handover().ifPresent(lastMessage::addEvents);
         lastMessage.addEvents(history.addEvent(
                 event(Kind.PROCESS, name(state, history.memberId()) + " stopped", "graceful shutdown")));
+    }
+
+    private void recordLeft(long peer, PeerProto.Leaving lastMessage) {
+        stopped.add(peer);
+        lastMessage.getEventsList().forEach(each -> history.addEvent(each.toBuilder()));
+    }
+
+    /**
+     * Only the leader records this, so that it appears once. A graceful stop and the next start have their own events.
+     */
+    private void recordConnection(long peer, boolean connected) {
+        boolean hasStopped = connected ? stopped.remove(peer) : stopped.contains(peer);
+        if (hasStopped || !leads) return;
+        var name = name(state, peer);
+        var leader = name(state, history.memberId());
+        history.addEvent(
+                connected
+                        ? event(Kind.PROCESS, name + " was reachable again", leader + " heard from it")
+                        : event(
+                                        Kind.PROCESS,
+                                        name + " became unreachable",
+                                        "it crashed, hung or was cut off from " + leader)
+                                .setFailure(true));
     }
 
     private void recordDegradation(@Nullable Problem degradation) {

@@ -74,7 +74,7 @@ class EventRecorderTest {
         recorder.record(new MemberEvent.Leaving(lastMessage));
 
         var peer = new EventRecorder(server.member());
-        peer.record(new MemberEvent.PeerLeft(lastMessage.build()));
+        peer.record(new MemberEvent.PeerLeft(1, lastMessage.build()));
         assertEquals(
                 List.of(
                         voter + " stopped: graceful shutdown",
@@ -101,5 +101,27 @@ class EventRecorderTest {
                         voter + " became a voter: it had caught up, and was promoted",
                         voter + " was added as a voter: requested by a client"),
                 sentences(recorder));
+    }
+
+    @Test
+    void followerFallsSilent_onlyTheLeaderRecordsItUnlessItHasStopped() {
+        var follower = new EventRecorder(server.member());
+        follower.record(new MemberEvent.PeerConnectionChanged(SUCCESSOR, false));
+        assertEquals(List.of(), sentences(follower));
+
+        sees(RoleName.LEADER, VOTER, 5);
+        recorder.record(new MemberEvent.PeerLeft(0xc, PeerProto.Leaving.getDefaultInstance()));
+        for (long peer : List.of(SUCCESSOR, 0xcL)) {
+            recorder.record(new MemberEvent.PeerConnectionChanged(peer, false));
+            recorder.record(new MemberEvent.PeerConnectionChanged(peer, true));
+        }
+        assertEquals(
+                List.of(
+                        "b became unreachable: it crashed, hung or was cut off from " + voter,
+                        "b was reachable again: " + voter + " heard from it"),
+                sentences(recorder).stream()
+                        .filter(sentence -> sentence.contains("reachable"))
+                        .sorted()
+                        .toList());
     }
 }
