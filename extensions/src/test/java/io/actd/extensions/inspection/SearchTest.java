@@ -192,4 +192,13 @@ class SearchTest {
         var last = Integer.toString(1_000_000 + keys - 1);
         assertEquals(List.of(List.of("/flat/" + last)), pages(search("/", last)));
     }
+
+    @Test
+    void textBeyondAscii_matchesInAnyCase() {
+        machine.put("city/MÜNCHEN", "");
+        machine.put("city/athens", "ΟΔΌΣ");
+        machine.put("city/munchen", "");
+        assertEquals(List.of(List.of("city/MÜNCHEN")), pages(search("", "münchen")));
+        assertEquals(List.of(List.of("city/athens")), pages(search("", "οδός").setValues(true)));
+    }
 }

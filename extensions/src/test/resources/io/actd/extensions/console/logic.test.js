@@ -7,6 +7,7 @@ globalThis.sessionStorage = { getItem: () => null };
 globalThis.crypto ??= (await import('node:crypto')).webcrypto;
 const { asText, intersect, parseHex, parseKey, prefixOf, prefixRange, showKey, toHex, utf8 } = await import('./bytes.js');
 const { detectLanguage, layoutOf } = await import('./code.js');
+const { findMatch } = await import('./folder.js');
 const { busiestPrefixes } = await import('./history.js');
 const { mayBeSecret } = await import('./kubernetes.js');
 const { instance } = await import('./services.js');
@@ -77,23 +78,15 @@ test('an instance is passing only with a result of its current check', () => {
   assert.equal(health(record, undefined, undefined, false), 'unknown');
 });
 
-test('an import refuses protected keys under any prefix, and accepts similar ones', () => {
-  const file = (key, value = '', lease = 0) => `{"kvs":[{"key":"${btoa(key)}","value":"${btoa(value)}","version":7,"lease":${lease}}]}`;
-  const uuid = '01234567-0123-0123-0123-0123456789ab';
-  for (const [reason, ...kv] of [
-    [/Pekko journal/, 'shop-journal/a\0highest'],
-    [/Pekko journal/, 'p/snapshot-chunk/a\0n/u/0'],
-    [/durable state/, 'p/state/a', '\x02' + '\0'.repeat(32)],
-    [/Pekko projection/, 'p/projection/total/t', '4096'],
-    [/Pekko projection/, 'p/projection/total/slices-0000-0511', '42:7:cart|1'],
-    [/Pekko cluster/, 'p/cluster/shop/id', uuid],
-    [/a lock/, 'p/lease/singleton', `owner\n${uuid}`, 1],
-    [/a lock/, 'mutex/694d77aa9e38260f', '', 0x694d77aa9e38260fn],
-    [/a queue/, 'work/items/0000000000000001'],
-    [/a queue/, 'work/last', '7'],
-    [/Kubernetes/, '/registry/ranges/serviceips', 'k8s\0'],
-  ]) assert.throws(() => parseImport(file(...kv)), reason);
-  for (const key of ['journal/today', 'terraform/state/a', 'users/7ac', 'name/last', '/registry/configmaps/leases/a'])
-    assert.deepEqual(parseImport(file(key, 'k8s\0', 1)), [[key, 'k8s\0']]);
-  assert.throws(() => parseImport(file('')), /not an export/);
+test('an import keeps lease IDs exact and the last value of a key, and refuses a file without values', () => {
+  const text = '{"kvs":[{"key":"Yg==","value":"MQ==","lease": 7587883587812566543},{"key":"YQ==","value":"MQ=="},{"key":"YQ=="}]}';
+  assert.deepEqual(parseImport(text), [{ key: 'a', value: '', lease: undefined }, { key: 'b', value: '1', lease: '7587883587812566543' }]);
+  assert.equal(parseImport('{"kvs":[{"key":"YQ==","value":""}]}').length, 1);
+  assert.throws(() => parseImport('{"kvs":[{"key":"YQ==","version":1}]}'), /has no values/);
+  assert.throws(() => parseImport('{"kvs":[{"key":""}]}'), /not an export/);
+});
+
+test('a match ignores case beyond ASCII, and takes the search literally', () => {
+  assert.deepEqual(findMatch('in MÜNCHEN (1)', 'münchen ('), ['in ', 'MÜNCHEN (', '1)']);
+  assert.equal(findMatch('abc', 'a.c'), null);
 });

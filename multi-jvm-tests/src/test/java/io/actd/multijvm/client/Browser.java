@@ -8,14 +8,17 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import org.openqa.selenium.By;
 import org.openqa.selenium.ElementNotInteractableException;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.NoAlertPresentException;
 import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.UnexpectedAlertBehaviour;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -52,6 +55,7 @@ public final class Browser implements AutoCloseable {
                 .addArguments("--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage")
                 .addArguments("--window-size=1400,900", "--no-proxy-server", "--ignore-certificate-errors")
                 .setExperimentalOption("prefs", Map.of("download.default_directory", downloads.toString()));
+        options.setUnhandledPromptBehaviour(UnexpectedAlertBehaviour.IGNORE);
         var service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(Programs.require("chromedriver").toFile())
                 .build();
@@ -146,6 +150,21 @@ public final class Browser implements AutoCloseable {
     public void pressWithControl(CharSequence key, String thenText) {
         var actions = new Actions(driver).keyDown(Keys.CONTROL).sendKeys(key).keyUp(Keys.CONTROL);
         (thenText.isEmpty() ? actions : actions.sendKeys(thenText)).perform();
+    }
+
+    /** Waits for a question of the page, answers it, and returns its text. */
+    public String answer(boolean yes) {
+        var question = Await.value("a question", () -> {
+            try {
+                return Optional.of(driver.switchTo().alert());
+            } catch (NoAlertPresentException e) {
+                return Optional.empty();
+            }
+        });
+        var text = question.getText();
+        if (yes) question.accept();
+        else question.dismiss();
+        return text;
     }
 
     public Object script(String script, Object... arguments) {

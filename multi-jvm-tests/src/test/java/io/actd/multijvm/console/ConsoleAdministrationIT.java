@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
@@ -263,7 +264,20 @@ class ConsoleAdministrationIT extends ConsoleTestBase {
     @Test
     @Order(Integer.MAX_VALUE)
     void overview_reportsMembersThatFailOneByOne() {
-        var others = cluster.members().stream().filter(each -> each != member).toList();
+        var leaderId = call("maintenance/status", "{}").path("leader");
+        var leader = call("cluster/member/list", "{}")
+                .path("members")
+                .valueStream()
+                .filter(each -> each.path("ID").equals(leaderId))
+                .findAny()
+                .orElseThrow()
+                .path("name")
+                .asText();
+        // A follower fails first.
+        var others = cluster.members().stream()
+                .filter(each -> each != member)
+                .sorted(Comparator.comparing(each -> each.name().equals(leader)))
+                .toList();
         put("failover", "readable");
 
         open("root", "overview");
@@ -276,6 +290,7 @@ class ConsoleAdministrationIT extends ConsoleTestBase {
         others.getFirst().kill9();
         browser.sees("#health", "Degraded", "2 of 3", "no member may fail");
         browser.sees("#members tr", others.getFirst().name(), "Unreachable");
+        browser.sees("#events tr", others.getFirst().name() + " became unreachable");
 
         others.getLast().kill9();
         browser.sees("#health", "No quorum: 1 of 3");

@@ -3,6 +3,7 @@ package io.actd.multijvm.console;
 import static io.actd.testkit.StoredObjects.deployment;
 import static io.actd.testkit.StoredObjects.secret;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +17,7 @@ import io.actd.testkit.InstanceValues;
 import io.actd.testkit.MemberFlags;
 import java.io.FileFilter;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
@@ -166,18 +168,118 @@ class ConsoleIT extends ConsoleTestBase {
     }
 
     @Test
+    void unsavedEdit_isLeftOnlyAfterAQuestion() {
+        put("unsaved/a", "old");
+        open("keys?key=unsaved/a");
+        browser.click("button", "Edit");
+        typeValue("mine");
+        browser.sees(".CodeMirror", "mine");
+        var unload = "return dispatchEvent(new Event('beforeunload', {cancelable: true}))";
+        assertEquals(false, browser.script(unload));
+
+        var leave = "setTimeout(() => (location.hash = '#/usage'))";
+        browser.script(leave);
+        assertEquals("Discard your unsaved changes?", browser.answer(false));
+        browser.sees(".CodeMirror", "mine");
+        assertEquals("#/keys?key=unsaved/a", browser.script("return location.hash"));
+
+        browser.script(leave);
+        browser.answer(true);
+        browser.sees("h1", "Usage");
+        assertEquals(true, browser.script(unload));
+    }
+
+    @Test
+    void repeatedSearch_showsTheCurrentKeysInAnyCase() {
+        put("again/a", "M\303\234NCHEN 1");
+        open("keys?search=münchen&values=1");
+        browser.sees(".matches tr", "again/a", "MÜNCHEN 1");
+        put("again/a", "M\303\234NCHEN 2");
+        put("again/m\303\274nchen", "");
+
+        browser.send("[type=search]", Keys.ENTER.toString());
+
+        browser.sees(".matches", "MÜNCHEN 2", "again/münchen");
+    }
+
+    /** Holds the responses to the next calls of a method, until the script {@code release()} runs. */
+    private static void holdResponses(String path) {
+        browser.script("""
+                const send = fetch, path = arguments[0];
+                const released = new Promise(resolve => (window.release = resolve));
+                window.fetch = (url, init) => (url.endsWith(path) ? send(url, init).finally(() => released) : send(url, init));
+                """, path);
+    }
+
+    private static void chooseImport(List<String> keys, String fields) throws IOException {
+        var kvs = keys.stream().map(key -> "{\"key\":\"" + base64(key) + "\"" + fields + "}");
+        var text = kvs.collect(Collectors.joining(",\r\n", "{\"kvs\":[", "]}"));
+        var file = Files.writeString(servers.newDirectory().resolve("keys.json"), text, UTF_16);
+        browser.click("button", "Import");
+        browser.send("dialog input", file.toString());
+    }
+
+    @Test
+    void cancelledRequest_stopsAndSaysWhatItHasDone() throws IOException {
+        open("keys?prefix=import/");
+        holdResponses("kv/txn");
+        chooseImport(IntStream.range(100, 300).mapToObj(i -> "import/" + i).toList(), ",\"value\":\"MQ==\"");
+        browser.click("dialog button", "Import 200 keys");
+        browser.sees("dialog [role=status]", "Wrote 0 of 200 keys");
+        checkLayout("import");
+        confirm("Cancel");
+        browser.script("release()");
+        browser.sees("#notice", "Stopped after 64 of 200 keys, up to import/163");
+        assertEquals(List.of("1", ""), List.of(get("import/163"), get("import/164")));
+
+        holdResponses("kv/deleterange");
+        browser.click("#detail button", "Delete");
+        browser.click("dialog button", "Delete 64 keys");
+        confirm("Cancel");
+        browser.script("release()");
+        browser.sees("#notice", "has taken effect");
+    }
+
+    @Test
+    void importOfOnlyKeysOrOfAQueue_writesNothing() throws IOException {
+        put("kept/a", "value");
+        open("keys?prefix=kept/");
+        chooseImport(List.of("kept/a"), "");
+        browser.sees("dialog", "This file has no values");
+        confirm("Cancel");
+
+        // The counter is the first key of the second batch.
+        var keys = Stream.concat(
+                IntStream.range(100, 163).mapToObj(i -> "kept/a" + i),
+                Stream.of("kept/q/items/0000000000000001", "kept/q/last"));
+        chooseImport(keys.toList(), ",\"value\":\"MQ==\"");
+        browser.click("dialog button", "Import 65 keys");
+        browser.sees("dialog [role=alert]", "Nothing was written", "a queue");
+        confirm("Cancel");
+        assertEquals(List.of("value", ""), List.of(get("kept/a"), get("kept/a100")));
+
+        chooseImport(List.of("kept/builds/last"), ",\"value\":\"MQ==\"");
+        confirm("Import 1 key");
+        assertEquals("1", get("kept/builds/last"));
+    }
+
+    @Test
     void usage_showsSizesHotKeysAndQuotas() {
         put("fill/big/a", "x".repeat(4990));
         put("fill/a", "x");
         open("usage?prefix=fill/");
         browser.sees("#prefixes tbody tr:first-child", "fill/big/", "5 kB");
         browser.sees("#hot-keys", "fill/a");
-        browser.click("#prefixes a", "fill/big/");
-        browser.sees("#prefixes", "fill/big/a");
-        browser.click("button", "Set quota");
+        browser.click("#prefixes tbody tr:first-child button", "Set quota");
         browser.type("dialog [name=keys]", "4" + Keys.ENTER);
         browser.sees("#quotas tr", "fill/big/", "1 of 4", "25%");
         checkLayout("usage");
+        browser.click("#prefixes a", "fill/big/");
+        browser.sees("#prefixes", "fill/big/a");
+
+        var prefix = "b\303\274ro/";
+        call("actd/quota/set", "{'quota':{'prefix':'%s','max_bytes':1}}", prefix);
+        assertFails("prefix \"büro/\" is limited", "kv/put", "{'key':'" + base64(prefix + "a") + "'}");
     }
 
     @Test
@@ -368,21 +470,27 @@ class ConsoleIT extends ConsoleTestBase {
             put("billing/job/" + Long.toHexString(lease), "", lease);
         }
         put("billing/lease/singleton", "shop@host:7355\n" + UUID.randomUUID(), holder + 1);
+        put("billing/leader/7000000000000002", "candidate", holder + 1);
         put("billing/report/7000000000000002-1", "", holder + 1);
 
         open("leases?search=billing/");
         browser.sees("#locks tr", "billing/report", "Lock", " 0 Revoke");
         browser.sees("#locks tr", "billing/lease/singleton", "Pekko lease", "shop@host:7355");
-        browser.sees("#named tr", "billing/job", "lease 7000000000000001", " 2 Revoke");
+        browser.sees("#locks tr", "billing/job", "Probably a lock", "lease 7000000000000001", " 1 Revoke");
+        browser.sees("#named tr", "billing/leader", "candidate", " 1 Revoke");
         checkLayout("locks");
-        browser.click("#named a", "billing/job");
-        browser.sees("#queue", "Oldest billing/job/7000000000000001", "2 billing/job/7000000000000002");
+        browser.click("#locks a", "billing/job");
+        browser.sees("#queue", "Holder billing/job/7000000000000001", "2, waits billing/job/7000000000000002");
         checkLayout("queue");
 
-        open("leases");
-        browser.click("#named tr:has([href$='billing/job/7000000000000001']) button", "Revoke");
+        open("leases?search=billing/job");
+        browser.click("#locks tr:has([href$='billing/job/7000000000000001']) button", "Revoke");
         confirm("Revoke lease");
-        browser.sees("#named tr", "billing/job", "lease 7000000000000002", " 1 Revoke");
+        browser.sees("#locks tr", "billing/job", "lease 7000000000000002", " 0 Revoke");
+
+        call("lease/revoke", "{'ID':'" + (holder + 1) + "'}");
+        browser.send("[type=search]", Keys.ENTER.toString());
+        browser.sees("#locks", "No matches");
     }
 
     /** The member probes nothing, so the test writes the results of the checks. */

@@ -15,6 +15,8 @@ export const state = {
    */
   user: JSON.parse(sessionStorage.getItem('actd.user')),
   needsLogin: false,
+  /** { text, tone } about a request whose dialog is gone; shown until it is dismissed. */
+  notice: null,
   /** The latest ClusterStatus, and why the call after it failed. */
   status: null,
   statusError: null,
@@ -77,6 +79,7 @@ function noResponse() {
 function failure({ code, message }, token, sentIn) {
   const tokenRejected = code === UNAUTHENTICATED || /user name is empty|revision of auth store is old/.test(message);
   if (tokenRejected && token === state.user?.token && session && sentIn === session) update({ needsLogin: true });
+  if (code === PERMISSION_DENIED) syncUser();
   return Object.assign(new Error(message), { code, tokenRejected });
 }
 
@@ -144,6 +147,7 @@ export async function login(name, password) {
     const { token } = await call('actd/status-authenticate', { name, password }, { token: null });
     user = { name, token, roles: [], readable: [], statusOnly: true };
   }
+  sessionStorage.removeItem('actd.logout');
   setUser(user, { needsLogin: false, statusError: null, generation: state.generation + 1 });
 }
 
@@ -156,10 +160,21 @@ export async function replaceSession(action) {
   await action().finally(() => (session = {}));
 }
 
-/** Reads the user's own roles and permissions again. */
+/** Reads the user's own roles and permissions again. If they have changed, all queries run again. */
 export async function refreshUser() {
   const user = await readUser(state.user.name, state.user.token);
-  if (user.token === state.user?.token) setUser(user);
+  if (user.token !== state.user?.token || JSON.stringify(user) === JSON.stringify(state.user)) return;
+  setUser(user, { generation: state.generation + 1 });
+}
+
+let syncing = false;
+
+/** Notices that an administrator has changed what the user may do. After a failure, the next call tries again. */
+export async function syncUser() {
+  if (syncing || !session || !state.user || state.user.statusOnly || state.needsLogin) return;
+  syncing = true;
+  await refreshUser().catch(() => {});
+  syncing = false;
 }
 
 export function setUser(user, changes) {
@@ -186,8 +201,15 @@ function outermost(ranges) {
     .sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-export function logout() {
+/** Forgets the token even if the cluster cannot revoke it, and then says so after the reload. */
+export async function logout() {
+  const { token } = state.user;
   sessionStorage.removeItem('actd.user');
+  try {
+    await replaceSession(() => call('actd/logout', { token }, { token: null, timeout: STATUS_TIMEOUT_MILLIS }));
+  } catch (error) {
+    sessionStorage.setItem('actd.logout', error.message);
+  }
   location.reload();
 }
 

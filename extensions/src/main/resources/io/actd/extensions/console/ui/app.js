@@ -1,7 +1,7 @@
 // The entry point: navigation, login, theme and the banner about the member's state.
 import { html, render, useErrorBoundary, useState } from './lib/preact.js';
-import { isStatusOnly, login, logout, pollStatus, state } from './api.js';
-import { Empty, ErrorNotice, Icon, currentRoute, go, link, useAction } from './components.js';
+import { isStatusOnly, login, logout, pollStatus, state, syncUser, update } from './api.js';
+import { Empty, ErrorNotice, Icon, currentRoute, go, link, mayLeave, useAction } from './components.js';
 import { Access } from './access.js';
 import { Clients } from './clients.js';
 import { History } from './history.js';
@@ -41,6 +41,7 @@ function App() {
       <${Navigation} current=${page} />
       <main>
         <${Banner} />
+        <${Notice} />
         ${state.status && html`<${FallbackNotice} />`}
         ${state.status && html`<${Page} key=${route.page} view=${page?.view} parameters=${route.parameters} />`}
         ${!state.status && !state.statusError && html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`}
@@ -74,7 +75,7 @@ function Navigation({ current }) {
     <footer>
       ${status && html`<p><i class="dot ${statusError ? 'bad' : health(status).tone}" />Member ${memberName(status, status.header.member_id)}</p>`}
       <button onClick=${switchTheme}>Theme: ${theme()}</button>
-      ${user && html`<button onClick=${logout}>Log out ${user.name}</button>`}
+      ${user && html`<button onClick=${() => mayLeave() && logout()}>Log out ${user.name}</button>`}
     </footer>
   </nav>`;
 }
@@ -100,13 +101,23 @@ function Banner() {
   })}</p>`;
 }
 
+const Notice = () => state.notice && html`<div id="notice" class="notice ${state.notice.tone} actions" role="alert">
+  <span class="grow">${state.notice.text}</span>
+  <button onClick=${() => update({ notice: null })}>Dismiss</button>
+</div>`;
+
 function Login() {
+  const logoutFailure = sessionStorage.getItem('actd.logout');
   const submit = useAction(({ target }) => login(target.elements.user.value, target.elements.password.value));
-  return html`<dialog class="login" ref=${dialog => dialog?.open === false && queueMicrotask(() => dialog.showModal())}
-      onCancel=${event => event.preventDefault()}>
+  // Browsers close a dialog at the second Escape, even if the page objects.
+  const show = dialog => dialog?.open === false && queueMicrotask(() => dialog.isConnected && dialog.showModal());
+  return html`<dialog class="login" ref=${show} onCancel=${event => event.preventDefault()} onClose=${event => show(event.target)}>
     <form onSubmit=${submit.run}>
       <h2 class="brand"><img src="icon.svg" alt="" />Log in to actd</h2>
       ${state.user && html`<p class="muted">Your session has expired, or your password or permissions have changed.</p>`}
+      ${logoutFailure && html`<p class="notice warn">
+        This browser has forgotten your token, but it may stay valid until it expires: ${logoutFailure}
+      </p>`}
       <label>User<input name="user" defaultValue=${state.user?.name} autocomplete="username" required autofocus /></label>
       <label>Password<input name="password" type="password" autocomplete="current-password" required /></label>
       ${!isSecureContext && html`<p class="notice warn">This connection is not encrypted.</p>`}
@@ -116,7 +127,14 @@ function Login() {
   </dialog>`;
 }
 
+let shownHash = location.hash;
+
 function draw() {
+  if (location.hash !== shownHash) {
+    if (mayLeave()) syncUser();
+    else history.pushState(null, '', shownHash);
+    shownHash = location.hash;
+  }
   render(html`<${App} />`, document.body);
 }
 
@@ -133,4 +151,5 @@ addEventListener('keydown', event => {
 addEventListener('hashchange', draw);
 state.onChange = draw;
 draw();
+syncUser();
 pollStatus();

@@ -1,6 +1,6 @@
 // Links, queries and the elements that several pages use. Text reaches the page only as text nodes and attribute values.
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from './lib/preact.js';
-import { isDenied, nextPage, readablePrefixes, state } from './api.js';
+import { isDenied, nextPage, readablePrefixes, state, update } from './api.js';
 import { parseKey, showKey } from './bytes.js';
 
 /** The link to a page. A parameter is a byte string, or an array of them; undefined ones are left out. */
@@ -11,8 +11,38 @@ export function link(page, parameters = {}) {
   return `#/${page}${query.length ? '?' : ''}${query.join('&')}`;
 }
 
+/** Shows a page. If it is shown already, as for a repeated search, its queries run again. */
 export function go(page, parameters) {
+  const before = location.hash;
   location.hash = link(page, parameters);
+  if (location.hash === before) update({ generation: state.generation + 1 });
+}
+
+/** A function for each form that has unsaved changes, which stops guarding them. */
+const unsaved = new Set();
+
+/** Asks the user if that would lose changes. */
+export function mayLeave() {
+  if (unsaved.size && !confirm('Discard your unsaved changes?')) return false;
+  unsaved.forEach(release => release());
+  return true;
+}
+
+/** While `changed` is true, leaving the page needs a confirmation. Returns a function that ends this at once. */
+export function useLeaveGuard(changed) {
+  const release = useRef(() => {});
+  useLayoutEffect(() => {
+    if (!changed) return;
+    const warn = event => event.preventDefault();
+    function stop() {
+      unsaved.delete(stop);
+      removeEventListener('beforeunload', warn);
+    }
+    unsaved.add(stop);
+    addEventListener('beforeunload', warn);
+    return (release.current = stop);
+  }, [changed]);
+  return () => release.current();
 }
 
 /** The inverse of link(). The parameter `exclude` is an array. */
@@ -112,15 +142,35 @@ export function useAction(action) {
 
 export const ErrorNotice = ({ error }) => error && html`<p class="notice bad" role="alert">${error.message}</p>`;
 
-/** A modal form. onConfirm gets its fields; if it fails, the dialog stays open and shows why. */
-export function Dialog({ title, action, danger, disabled, onConfirm, onClose, children }) {
+/**
+ * A modal form. onConfirm gets its fields, and a signal that is aborted when the dialog is gone. If it fails, the dialog stays open and shows why.
+ * The outcome of a request that outlasts its dialog becomes a notice, unless onConfirm throws the signal's reason.
+ * `guarded` is for a dialog that has called useLeaveGuard(), so that Escape asks too.
+ */
+export function Dialog({ title, action, danger, disabled, guarded, onConfirm, onClose, children }) {
   const dialog = useRef();
-  useLayoutEffect(() => dialog.current.showModal(), []);
+  const aborter = useMemo(() => new AbortController(), []);
+  const cancelled = useRef(false);
+  useLayoutEffect(() => {
+    dialog.current.showModal();
+    return () => aborter.abort();
+  }, []);
   const submit = useAction(async event => {
-    await onConfirm(Object.fromEntries(new FormData(event.target)));
+    try {
+      await onConfirm(Object.fromEntries(new FormData(event.target)), aborter.signal);
+    } catch (error) {
+      if (aborter.signal.aborted && error !== aborter.signal.reason) update({ notice: { tone: 'bad', text: `${action}: ${error.message}` } });
+      throw error;
+    }
+    if (cancelled.current) update({ notice: { tone: 'warn', text: `${action}: this was under way when you cancelled, and has taken effect.` } });
     dialog.current?.close();
   });
-  return html`<dialog ref=${dialog} onClose=${onClose} aria-label=${title}>
+  function close() {
+    cancelled.current = true;
+    aborter.abort();
+    onClose();
+  }
+  return html`<dialog ref=${dialog} onClose=${close} onCancel=${event => guarded && !mayLeave() && event.preventDefault()} aria-label=${title}>
     <form onSubmit=${submit.run}>
       <h2>${title}</h2>
       <div class="content">${children}</div>

@@ -3,7 +3,7 @@ import { html, useMemo, useState } from './lib/preact.js';
 import { read, write } from './api.js';
 import { asText, keyRange, parseHex, parseKey, showKey, toHex, utf8 } from './bytes.js';
 import { ValueField, useDraft } from './code.js';
-import { Breadcrumbs, Dialog, DialogButton, Empty, ErrorNotice, LIVE, Loaded, go, link, useAction, useQuery } from './components.js';
+import { Breadcrumbs, Dialog, DialogButton, Empty, ErrorNotice, LIVE, Loaded, go, link, useAction, useLeaveGuard, useQuery } from './components.js';
 import { entityOf } from './entity.js';
 import { count, size } from './format.js';
 import { mayBeSecret, useDecoded } from './kubernetes.js';
@@ -80,6 +80,7 @@ function Editor({ current, onClose }) {
   const [base, setBase] = useState(current);
   const codec = useMemo(() => codecFor(current.value), []);
   const draft = useDraft(key, codec.draft, codec.hex);
+  useLeaveGuard(draft.changed);
   const save = useAction(async () => {
     const put = { key: btoa(key), value: btoa(codec.encode(draft.result())), ignore_lease: Boolean(base?.lease) };
     await compareAndSet(key, base?.mod_revision ?? 0, { request_put: put }, 'Not saved: the key has changed since you began to edit.');
@@ -118,12 +119,14 @@ function DeleteDialog({ current, onClose }) {
 export function NewKeyDialog({ folder, onClose }) {
   const [name, setName] = useState(showKey(folder));
   const draft = useDraft(name, '');
-  async function create() {
+  const release = useLeaveGuard(draft.changed);
+  async function create(_, signal) {
     const key = parseKey(name);
     await compareAndSet(key, 0, { request_put: { key: btoa(key), value: btoa(utf8(draft.result())) } }, 'This key exists already.');
-    go('keys', { key });
+    release();
+    if (!signal.aborted) go('keys', { key });
   }
-  return html`<${Dialog} title="New key" action="Create" onConfirm=${create} onClose=${onClose}>
+  return html`<${Dialog} title="New key" action="Create" guarded=${draft.changed} onConfirm=${create} onClose=${onClose}>
     <label>Key<input class="mono" name="key" required value=${name} onInput=${event => setName(event.target.value)} /></label>
     <${ValueField} draft=${draft} />
   <//>`;

@@ -1,6 +1,6 @@
 // Lists the keys of a folder or a search. Values may be large, so each is read only once its row is on the screen, and only a preview is kept.
 import { html, useEffect, useRef, useState } from './lib/preact.js';
-import { read, readPage } from './api.js';
+import { read, readPage, state } from './api.js';
 import { asText, keyRange } from './bytes.js';
 import { Badge, KeyLink, LIVE, Paged, Table } from './components.js';
 import { count, size } from './format.js';
@@ -15,12 +15,11 @@ const MATCH_CONTEXT_LENGTH = 60;
 /** Values are read one at a time. Never rejects. */
 let lastRead = Promise.resolve();
 
-/** Returns [before, match, after] within the line of the first match, or null. Ignores the case of ASCII letters, as Search does. */
-function findMatch(text, search) {
-  const lower = string => string.replace(/[A-Z]+/g, letters => letters.toLowerCase());
-  const start = text && search ? lower(text).indexOf(lower(search)) : -1;
-  if (start < 0) return null;
-  const end = start + search.length;
+/** Returns [before, match, after] within the line of the first match, or null. Ignores case, as Search does. */
+export function findMatch(text, search) {
+  const found = text && search && new RegExp(search.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'iu').exec(text);
+  if (!found) return null;
+  const start = found.index, end = start + found[0].length;
   const before = text.slice(Math.max(0, start - MATCH_CONTEXT_LENGTH), start).split('\n').at(-1);
   const [after] = text.slice(end, end + MATCH_CONTEXT_LENGTH).split('\n');
   const ellipsis = context => (context.length === MATCH_CONTEXT_LENGTH ? '…' : '');
@@ -77,9 +76,9 @@ const Preview = ({ label, tone, name, text, match }) => html`
     : !match && html`<div class="preview mono muted">${text}</div>`}
   ${match && html`<div class="match mono">${match[0]}<mark>${match[1]}</mark>${match[2]}</div>`}`;
 
-/** `search` is the byte string to show in the value, if any. The value is read once. */
+/** `search` is the byte string to show in the value, if any. The value is read once for each search. */
 export function SearchRow({ name, search = '' }) {
-  const [row, summary] = useSummary(name, 0, asText(search));
+  const [row, summary] = useSummary(name, state.generation, asText(search));
   return html`<tr ref=${row}><td><${KeyLink} name=${name} /><${Preview} ...${summary} /></td></tr>`;
 }
 

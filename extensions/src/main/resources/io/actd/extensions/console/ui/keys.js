@@ -21,7 +21,7 @@ export function Keys({ parameters: { key, prefix = '', search, values } }) {
       <${DialogButton} label="New key" class="primary">${close => html`<${NewKeyDialog} folder=${folder} onClose=${close} />`}<//>
     <//>
     <div class="split">
-      <${Card}><${Tree} selected=${key ? { key } : { prefix }} /><//>
+      <${Card}><${Tree} key=${JSON.stringify(state.user?.readable)} selected=${key ? { key } : { prefix }} /><//>
       <${Card} id="detail" key=${location.hash}>
         ${search ? html`<${SearchResults} search=${search} values=${values} />`
           : key ? html`<${KeyView} name=${key} />` : html`<${FolderView} prefix=${prefix} />`}

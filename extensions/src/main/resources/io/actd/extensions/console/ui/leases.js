@@ -8,9 +8,10 @@ import { count, duration, hexId, plural } from './format.js';
 const PAGE_SIZE = 50;
 const SHOWN_KEYS = 3;
 const SHOWN_VALUE_BYTES = 256;
-const KINDS = { LOCK: 'Lock', ELECTION: 'Election', PEKKO_LEASE: 'Pekko lease' };
-const AMBIGUOUS = `etcd's clients write such keys for a lock or an election, and then the oldest key is the holder's.
-  Registrations look the same, and have no holder.`;
+// The keys of an etcd client's lock have no values. So have those of some registries.
+const KINDS = { UNKNOWN: 'Probably a lock', LOCK: 'Lock', ELECTION: 'Election', PEKKO_LEASE: 'Pekko lease' };
+const AMBIGUOUS = `etcd's clients write such keys for an election, and then the oldest key is the leader's.
+  Registrations look the same, and have no leader.`;
 
 export const Leases = ({ parameters: { search = '', lock } }) => html`
   <${PageHeader} title="Locks and leases">
@@ -29,7 +30,7 @@ function Lists({ search }) {
     <div class="stack">
       <${Paged} path="actd/leases" field="leases" request=${{ ...request, holders_only: true }} refresh=${refresh}>${leases => {
         const all = leases.flatMap(lease => (lease.locks ?? []).map(lock => ({ lease, lock })));
-        const { held, possible } = Object.groupBy(all, ({ lock }) => (lock.kind === 'UNKNOWN' ? 'possible' : 'held'));
+        const { held, possible } = Object.groupBy(all, ({ lock }) => (lock.kind === 'UNKNOWN' && lock.value ? 'possible' : 'held'));
         return html`
           ${(held || !possible) && html`<${Card} id="locks" title="Locks and elections">${held
             ? html`<${Table} columns=${['Name', 'Type', 'Holder', 'Time left', '#Waiters', '']}>${held.map(({ lease, lock }) => html`<tr key=${lock.key}>
@@ -102,7 +103,7 @@ const Queue = ({ name }) => html`<${Card} id="queue" title="Keys of ${showKey(na
     ? html`<p class="none muted">In a lock or an election, the oldest key is the holder's, and the others wait in this order.</p>
       <${Table} columns=${['Position', 'Key', 'Value', 'Lease', '#Since revision']}>
       ${kvs.map((kv, i) => html`<tr key=${kv.key}>
-        <td>${position + i ? count(position + i + 1) : html`<${Badge} tone="good">Oldest<//>`}</td>
+        <td>${position + i ? `${count(position + i + 1)}${kv.value ? '' : ', waits'}` : html`<${Badge} tone="good">${kv.value ? 'Oldest' : 'Holder'}<//>`}</td>
         <td><${KeyLink} name=${kv.key} /></td>
         <td class="mono">${showKey(kv.value.slice(0, SHOWN_VALUE_BYTES))}</td>
         <td class="mono nowrap">${kv.lease && html`<${LeaseLink} id=${kv.lease} />`}</td>

@@ -16,11 +16,16 @@ export const showPermission = permission => html`<div class="permission">
   <${Badge} tone=${TONES[permission.type]}>${TYPES[permission.type]}<//> <span class="mono">${showRange(permission)}</span>
 </div>`;
 
+/** A key must not look like a prefix. */
+const showLiteral = key => showKey(key).replace(/\*$/, '\\x2a');
+
+/** Whether the user has probably meant a prefix by a final star, which etcd takes literally. */
+const hasStar = ({ kind, key }) => (kind === 'prefix' || kind === 'key') && key.endsWith('*');
+
 function showRange(range) {
   const prefix = prefixOf(range);
-  if (prefix !== null) return prefix ? `${showKey(prefix)}*` : 'all keys';
-  // One key must not look like a prefix.
-  if (!range.end) return showKey(range.key).replace(/\*$/, '\\x2a');
+  if (prefix !== null) return prefix ? `${showLiteral(prefix)}*` : 'all keys';
+  if (!range.end) return showLiteral(range.key);
   return range.end === '\0' ? `from ${showKey(range.key)}` : `from ${showKey(range.key)} to before ${showKey(range.end)}`;
 }
 
@@ -28,7 +33,7 @@ function showRange(range) {
 function toRow({ type, key, end }) {
   const prefix = prefixOf({ key, end });
   if (prefix === '') return { ...NEW_ROW, type, kind: 'all' };
-  return { type, kind: prefix ? 'prefix' : end ? 'range' : 'key', key: showKey(key), end: end === '\0' ? '' : showKey(end) };
+  return { type, kind: prefix ? 'prefix' : end ? 'range' : 'key', key: showLiteral(key), end: end === '\0' ? '' : showKey(end) };
 }
 
 function toPermission({ type, kind, key, end }) {
@@ -52,6 +57,7 @@ export function RoleDialog({ auth, name: initialName, onClose }) {
   const after = rows.map(toPermission);
   const replaced = except(before, after);
   const save = thenReload(async fields => {
+    if (rows.some(hasStar)) throw new Error('Choose what the star means.');
     check(after);
     if (!name) {
       if (fields.role === 'root') throw new Error('The role root is built in, and has all permissions.');
@@ -84,6 +90,16 @@ function Row({ row, onChange, onRemove }) {
     ${row.kind !== 'all' && html`<input class="mono" ...${field('key', first)} placeholder=${first} required />`}
     ${row.kind === 'range' && html`<span class="muted">to before</span><input class="mono" ...${field('end', 'To before')} placeholder="No end" />`}
     <button type="button" onClick=${onRemove}>Remove</button>
+    ${hasStar(row) && html`<${StarChoice} row=${row} onChange=${onChange} />`}
+  </div>`;
+}
+
+function StarChoice({ row, onChange }) {
+  const stem = row.key.replace(/\*+$/, '');
+  return html`<div class="notice warn actions star">
+    <span class="grow">A star is no wildcard here.</span>
+    <button type="button" onClick=${() => onChange({ ...row, kind: stem ? 'prefix' : 'all', key: stem })}>Grant ${stem ? 'the prefix' : 'all keys'}</button>
+    <button type="button" onClick=${() => onChange({ ...row, key: showLiteral(parseKey(row.key)) })}>Keep the star</button>
   </div>`;
 }
 

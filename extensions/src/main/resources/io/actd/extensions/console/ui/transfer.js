@@ -2,7 +2,7 @@
 import { html, useState } from './lib/preact.js';
 import { call, decodeKv, read, state, update } from './api.js';
 import { showKey } from './bytes.js';
-import { Dialog, ErrorNotice, useAction } from './components.js';
+import { Bar, Dialog, ErrorNotice, useAction } from './components.js';
 import { count, plural } from './format.js';
 
 const EXPORT_PAGE_KEYS = 500;
@@ -10,32 +10,13 @@ const EXPORT_PAGE_KEYS = 500;
 const BATCH_KEYS = 64;
 const BATCH_BYTES = 500_000;
 const PREVIEW_KEYS = 8;
+// What CheckProtected reads of a value.
+const CHECKED_BYTES = 1024;
+/** No response, and the gRPC codes for a timeout and an unavailable member. */
+const IN_DOUBT = [undefined, 4, 14];
 
-/** An import does not restore the version and the lease, but recognizes queues and locks by them. */
+/** An import does not restore the version and the lease, but the member recognizes a lock by its lease. */
 const toJson = ({ key, value, version, lease }) => `{"key":"${btoa(key)}","version":${version},"value":"${btoa(value)}"${lease ? `,"lease":${lease}` : ''}}`;
-
-const endsWithUuid = value => /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(value);
-/** Both numbers are rounded in the same way. */
-const isNamedAfter = (lease, key) => parseInt(key.match(/\/(-?[0-9a-f]{1,16})(-[0-9]+)?$/)?.[1], 16) === lease;
-
-/** The keys that an import refuses, by the reason. The rules of an undo are in ProtectedKey.java. */
-const PROTECTED = {
-  'a Pekko journal. Entities could lose events, and a projection could repeat or miss them':
-    ({ key }) => (key.includes('\0') ? /^[^\0]*(journal|snapshot|state)(-[a-z]{1,16})?\//.test(key) : key.includes('journal-id/')),
-  'a Pekko durable state. Its revision cannot be restored, and a projection could miss the change':
-    ({ key, value }) => key.includes('state/') && /^[\x01-\x03]\0[^]{15}/.test(value),
-  'a Pekko projection. It could repeat or miss events':
-    ({ key, value }) => /projection\/[^/]+\//.test(key) && /^[0-9]+($|:[-0-9]+:)/.test(value),
-  'the membership of a Pekko cluster. A second cluster could form':
-    ({ key, value, lease }) => (/cluster\/[^/]+\/id$/.test(key) && endsWithUuid(value)) || (lease && /cluster\/[^/]+\/nodes\//.test(key)),
-  'a lock, an election or a similar use of a session. Without its lease, it would never be released':
-    ({ key, value, lease }) => lease && (isNamedAfter(lease, key) || (/(lease|loan)\//.test(key) && endsWithUuid(value))),
-  'a queue. Items could be lost, or completed twice':
-    ({ key, value, version }) => /\/(items|claims)\/0{6}[0-9a-f]{10}$/.test(key) || (key.endsWith('/last') && value === String(version)),
-  'the coordination of Kubernetes. Its elections, address allocation or compaction could go wrong':
-    ({ key, value }) => key === 'compact_rev_key' || (value.startsWith('k8s')
-      && /\/(leases\/[^/]+\/[^/]+|(masterleases|ipaddresses)\/[^/]+|ranges\/(secondary)?service(ips|nodeports))$/.test(key)),
-};
 
 export function ExportButton({ ranges }) {
   const action = useAction(async () => {
@@ -57,64 +38,105 @@ export function ExportButton({ ranges }) {
     <button disabled=${action.busy || !ranges.length} onClick=${action.run}>${action.busy ? 'Exporting…' : 'Export'}</button>`;
 }
 
-/** Returns [key, value] pairs, with the last value of each key. Throws if the text is malformed or has a protected key. */
+/** Returns { key, value, lease } for each key in order, with its last value. Throws if the text is malformed or has no values. */
 export function parseImport(text) {
   const kvs = parse(text);
-  for (const [harm, matches] of Object.entries(PROTECTED)) {
-    const found = kvs.find(matches);
-    if (found) throw new Error(`This file cannot be imported. It has the key ${showKey(found.key)}, which is part of ${harm}.`);
+  // etcdctl omits an empty value, so a list of keys looks like a list of empty values. An export has every value.
+  if (kvs.length && kvs.every(({ hasValue }) => !hasValue)) {
+    throw new Error('This file has no values, so an import would empty its keys. Create it again without --keys-only.');
   }
-  return [...new Map(kvs.map(({ key, value }) => [key, value]))];
+  const byKey = new Map(kvs.map(({ key, value, lease }) => [key, { key, value, lease }]));
+  return [...byKey.keys()].sort().map(key => byKey.get(key));
 }
 
 function parse(text) {
   try {
-    const kvs = JSON.parse(text).kvs.map(kv => ({ ...decodeKv(kv), lease: Number(kv.lease ?? 0) }));
-    if (kvs.every(({ key }) => key)) return kvs;
+    // A number cannot hold a lease ID.
+    const { kvs } = JSON.parse(text.replace(/("lease"\s*:\s*)(-?\d+)/g, '$1"$2"'));
+    const decoded = kvs.map(kv => ({ ...decodeKv(kv), hasValue: 'value' in kv }));
+    if (decoded.every(({ key }) => key)) return decoded;
   } catch {
     // reported below
   }
   throw new Error('This file is not an export. It must be JSON with a list "kvs" of keys and values in base64.');
 }
 
-function* batches(entries) {
+/** Unlike File.text(), this also reads UTF-16, which PowerShell writes. */
+const readText = file => new Promise((resolve, reject) => {
+  const reader = Object.assign(new FileReader(), { onload: () => resolve(reader.result), onerror: () => reject(reader.error) });
+  reader.readAsText(file);
+});
+
+function* batches(kvs) {
   let batch = [], bytes = 0;
-  for (const [key, value] of entries) {
-    if (batch.length === BATCH_KEYS || (batch.length && bytes + key.length + value.length > BATCH_BYTES)) {
+  for (const kv of kvs) {
+    const size = kv.key.length + kv.value.length;
+    if (batch.length === BATCH_KEYS || (batch.length && bytes + size > BATCH_BYTES)) {
       yield batch;
       [batch, bytes] = [[], 0];
     }
-    batch.push({ request_put: { key: btoa(key), value: btoa(value) } });
-    bytes += key.length + value.length;
+    batch.push(kv);
+    bytes += size;
   }
   yield batch;
 }
 
+/** Throws if the member protects one of the keys. Calls onProgress with the number of checked keys. */
+async function checkKeys(kvs, signal, onProgress) {
+  let done = 0;
+  for (const batch of batches(kvs.map(kv => ({ ...kv, value: kv.value.slice(0, CHECKED_BYTES) })))) {
+    if (signal.aborted) throw new Error('You cancelled it.');
+    onProgress(done);
+    // The key before the batch may be the evidence for its neighbor.
+    const sent = [...kvs.slice(Math.max(0, done - 1), done), ...batch];
+    const { key, reason } = await call('actd/check-protected', {
+      kvs: sent.map(({ key, value, lease }) => ({ key: btoa(key), value: btoa(value.slice(0, CHECKED_BYTES)), lease })),
+    });
+    if (key) throw new Error(`The file has the key ${showKey(atob(key))}, which is part of ${reason}.`);
+    done += batch.length;
+  }
+}
+
+/** Writes until a batch fails or the signal is aborted, and then throws an error that says what was written. */
+async function putKeys(kvs, signal, onProgress) {
+  let done = 0;
+  const written = () => `Stopped after ${count(done)} of ${plural(kvs.length, 'key')}${done ? `, up to ${showKey(kvs[done - 1].key)}` : ''}.`;
+  for (const batch of batches(kvs)) {
+    if (signal.aborted) throw new Error(`${written()} The others were not written.`);
+    onProgress(done);
+    const success = batch.map(({ key, value }) => ({ request_put: { key: btoa(key), value: btoa(value) } }));
+    await call('kv/txn', { success }).catch(error => {
+      const inDoubt = IN_DOUBT.includes(error.code) ? ` The next ${plural(batch.length, 'key')} may have been written too.` : '';
+      throw new Error(`${written()}${inDoubt} ${error.message}`);
+    });
+    done += batch.length;
+  }
+}
+
 export function ImportDialog({ onClose }) {
-  const [entries, setEntries] = useState([]);
+  const [kvs, setKvs] = useState([]);
+  const [progress, setProgress] = useState(null);
   const choose = useAction(async ({ target }) => {
-    setEntries([]);
-    if (target.files.length) setEntries(parseImport(await target.files[0].text()));
+    setKvs([]);
+    if (target.files.length) setKvs(parseImport(await readText(target.files[0])));
   });
-  async function put() {
-    let done = 0;
+  async function run(_, signal) {
     try {
-      for (const success of batches(entries)) {
-        await call('kv/txn', { success });
-        done += success.length;
-      }
-    } catch (error) {
-      throw new Error(`Stopped after ${count(done)} of ${plural(entries.length, 'key')}: ${error.message}`);
+      await checkKeys(kvs, signal, done => setProgress({ verb: 'Checked', done }))
+        .catch(error => Promise.reject(new Error(`Nothing was written. ${error.message}`)));
+      await putKeys(kvs, signal, done => setProgress({ verb: 'Wrote', done }));
     } finally {
+      setProgress(null);
       update({ generation: state.generation + 1 });
     }
   }
-  return html`<${Dialog} title="Import keys" action="Import ${plural(entries.length, 'key')}" danger disabled=${!entries.length} onConfirm=${put} onClose=${onClose}>
+  return html`<${Dialog} title="Import keys" action="Import ${plural(kvs.length, 'key')}" danger disabled=${!kvs.length} onConfirm=${run} onClose=${onClose}>
     <p>Choose an export, or the output of <span class="mono">etcdctl get -w json</span>. Keys that exist are overwritten.</p>
-    <input type="file" accept=".json" aria-label="File" onChange=${choose.run} />
+    <input type="file" accept=".json" aria-label="File" disabled=${Boolean(progress)} onChange=${choose.run} />
     <${ErrorNotice} error=${choose.error} />
-    ${entries.length > 0 && html`<pre class="value">
-      ${entries.slice(0, PREVIEW_KEYS).map(([key]) => showKey(key)).join('\n')}${entries.length > PREVIEW_KEYS && '\n…'}
+    ${progress && html`<p role="status"><${Bar} value=${progress.done} max=${kvs.length} /> ${progress.verb} ${count(progress.done)} of ${plural(kvs.length, 'key')}</p>`}
+    ${kvs.length > 0 && html`<pre class="value">
+      ${kvs.slice(0, PREVIEW_KEYS).map(({ key }) => showKey(key)).join('\n')}${kvs.length > PREVIEW_KEYS && '\n…'}
     </pre>`}
   <//>`;
 }

@@ -1,5 +1,5 @@
 // Restores a range to a revision: in one atomic write, or else in the steps that the dry run returns.
-import { html, useLayoutEffect, useMemo, useState } from './lib/preact.js';
+import { html, useMemo, useState } from './lib/preact.js';
 import { call, decodeKv, state, update } from './api.js';
 import { rangeFields, showKey } from './bytes.js';
 import { Badge, Bar, Dialog, Loaded, useQuery } from './components.js';
@@ -57,7 +57,7 @@ async function applySteps(undo, steps, signal, onProgress) {
     // "At least", because a step whose response is lost may have been applied.
     const text = `${subject} is incomplete: at least ${count(changedKeys(...results))} of ${plural(changedKeys(...steps), 'key')} are restored.`;
     if (steps.length > 1) saveReport({ text, undo });
-    if (signal.aborted) return;
+    signal.throwIfAborted();
     onProgress(results.length);
     try {
       results.push(await call('actd/undo', request));
@@ -65,7 +65,8 @@ async function applySteps(undo, steps, signal, onProgress) {
       if (steps.length === 1) throw error;
       const failure = `${text} Step ${results.length + 1} of ${steps.length} failed: ${error.message.replace(/^(actd|etcdserver): |, so nothing was undone|\.$/g, '')}.`;
       const compacted = error.message.endsWith('has been compacted');
-      return saveReport(compacted ? { text: `${failure} Only a backup can restore the other keys.` } : { text: failure, undo });
+      saveReport(compacted ? { text: `${failure} Only a backup can restore the other keys.` } : { text: failure, undo });
+      return signal.throwIfAborted();
     }
   }
   const expired = sum(results, 'skipped') - sum(steps, 'skipped');
@@ -82,15 +83,13 @@ export function UndoDialog({ undo, isFiltered, onClose }) {
 function UndoAttempt({ undo, isFiltered, onClose, onRetry }) {
   const [failed, setFailed] = useState(false);
   const [done, setDone] = useState(null);
-  const aborter = useMemo(() => new AbortController(), []);
-  useLayoutEffect(() => () => aborter.abort(), []);
   // The preview is never refreshed: the undo must fail if the keys are no longer as the user saw them.
   const planned = useMemo(() => planUndo(undo), []);
   const preview = useQuery(() => planned, []);
   const { steps = [], events, skipped } = preview.data ?? {};
   const total = changedKeys(...steps);
   const [created, updated, deleted] = ['created', 'updated', 'deleted'].map(field => count(sum(steps, field)));
-  const apply = () => applySteps(undo, steps, aborter.signal, setDone).catch(error => {
+  const apply = (_, signal) => applySteps(undo, steps, signal, setDone).catch(error => {
     setFailed(true);
     throw error;
   }).finally(() => update({ generation: state.generation + 1 }));

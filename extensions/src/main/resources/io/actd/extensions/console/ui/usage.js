@@ -32,8 +32,7 @@ function Report({ prefix, sorted }) {
   }, [sorted]);
   return html`
     <${PageHeader} title="Usage">
-      ${isRoot() && html`<${DialogButton} label="Set quota" disabled=${!query.data}>${close => html`
-        <${QuotaDialog} prefix=${prefix} quota=${query.data.quotas.get(prefix)?.quota} onClose=${close} />`}<//>`}
+      <${QuotaButton} prefix=${prefix} quotas=${query.data?.quotas} label="Set quota" />
       <button onClick=${query.retry}>Refresh</button>
     <//>
     <${PermittedPrefixes} page="usage" />
@@ -60,11 +59,14 @@ const Children = ({ prefix, rows, total, quotas, sorted }) => html`
 <${Table} columns=${['Prefix', 'Share', ...COLUMNS.map(({ title }) => title), 'Quota']} head=${sortableHead(prefix, sorted)}>
   ${rows.map(row => {
     const name = fromBase64(row.prefix);
-    return html`<tr>
+    return html`<tr key=${name}>
       <td>${name !== prefix && name.endsWith('/') ? html`<${PrefixLink} prefix=${name} />` : html`<${KeyLink} name=${name} />`}</td>
       <td><${Bar} value=${row[sorted.field]} max=${total[sorted.field]} /></td>
       ${COLUMNS.map(({ field, format }) => html`<td class="number">${format(row[field])}</td>`)}
-      <td>${quotas.has(name) && html`<${QuotaBar} used=${quotas.get(name)} />`}</td>
+      <td><div class="actions">
+        ${quotas.has(name) && html`<${QuotaBar} used=${quotas.get(name)} />`}
+        ${name.endsWith('/') && html`<${QuotaButton} prefix=${name} quotas=${quotas} label=${quotas.has(name) ? 'Change' : 'Set quota'} />`}
+      </div></td>
     </tr>`;
   })}
 <//>
@@ -91,6 +93,9 @@ const Quotas = ({ quotas }) => html`<${Card} id="quotas" title="Quotas">
     <td><${QuotaBar} used=${used} /></td>
   </tr>`)}<//>` : html`<${Empty} title="No quotas">A quota limits the keys or the size of a prefix.<//>`}
 <//>`;
+
+const QuotaButton = ({ prefix, quotas, label }) => isRoot() && html`<${DialogButton} label=${label} disabled=${!quotas}>${close => html`
+  <${QuotaDialog} prefix=${prefix} quota=${quotas.get(prefix)?.quota} onClose=${close} />`}<//>`;
 
 function QuotaDialog({ prefix, quota = {}, onClose }) {
   const set = ({ keys, bytes, history }) => write('actd/quota/set', {
