@@ -3,6 +3,7 @@ package io.actd.multijvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,13 @@ class PeerNamesIT {
         resolve("127.0.0.99", "127.0.0.22");
         var returned = launch("etcd_2", "127.0.0.22").awaitReady();
         assertEquals("before", returned.get("k"));
+
+        var endpoint = "--endpoints=etcd_2:" + configs.get("etcd_2").clientPort();
+        var read = ExternalCommand.run(
+                List.of("../bin/actdctl", endpoint, "get", "k"),
+                Map.of("ACTD_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts),
+                "");
+        assertEquals("k\nbefore\n", read.all());
     }
 
     private void resolve(String first, String second) throws IOException {

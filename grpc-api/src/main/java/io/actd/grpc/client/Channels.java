@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
@@ -79,14 +80,20 @@ public final class Channels {
 
     private static NettyChannelBuilder builder(URI endpoint) throws UnknownHostException {
         var address = address(endpoint);
-        var builder = NettyChannelBuilder.forAddress(address);
-        if (address instanceof UnixDomainSocketAddress) {
-            return builder.channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
+        if (!(address instanceof InetSocketAddress named)) {
+            return NettyChannelBuilder.forAddress(address)
+                    .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
                     .overrideAuthority("localhost");
         }
-        // gRPC cannot take the port off a name that URI does not accept, and would look for both in the certificate.
-        if (endpoint.getHost() == null) builder.overrideAuthority(url(endpoint).host());
-        return builder.channelType(NioSocketChannel.class);
+        if (endpoint.getHost() != null) {
+            return NettyChannelBuilder.forAddress(named).channelType(NioSocketChannel.class);
+        }
+        // gRPC refuses an address with a name that URI does not accept. It takes such a name as the authority, but
+        // cannot take a port off it, and would look for both in the certificate.
+        var nameless = InetAddress.getByAddress(named.getAddress().getAddress());
+        return NettyChannelBuilder.forAddress(new InetSocketAddress(nameless, named.getPort()))
+                .channelType(NioSocketChannel.class)
+                .overrideAuthority(named.getHostString());
     }
 
     /**
