@@ -208,7 +208,7 @@ public final class Actdctl extends CommandGroup {
         variables = new FlagVariables(line.getCommandSpec(), environment);
         var all = new ArrayList<>(variables.arguments());
         all.addAll(List.of(args));
-        return flushOutput(CommandRunner.run(line, COMMANDS.keySet(), all.toArray(String[]::new)));
+        return flushOutput(CommandRunner.run(line, COMMANDS.keySet(), variables::explain, all.toArray(String[]::new)));
     }
 
     /** Returns the commands that must be registered if the first word of the command line is this one. */

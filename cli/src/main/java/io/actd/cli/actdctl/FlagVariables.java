@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -31,6 +32,17 @@ record FlagVariables(CommandSpec root, Map<String, String> environment) {
             if (!value.isEmpty()) arguments.add(flag.longestName() + "=" + value);
         }
         return arguments;
+    }
+
+    /** Adds the name of the variable to an error that quotes a flag which a variable sets. */
+    String explain(String error) {
+        for (var flag : root.options()) {
+            var quoted = Pattern.compile("[\"']" + flag.longestName() + "[\"']");
+            if (!value(name(flag)).isEmpty() && quoted.matcher(error).find()) {
+                return error + "\nThe variable " + name(flag) + " sets this flag.";
+            }
+        }
+        return error;
     }
 
     /**

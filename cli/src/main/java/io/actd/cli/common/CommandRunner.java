@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -35,30 +36,32 @@ public final class CommandRunner {
 
     /** Runs a command whose output {@code line} may redirect, and returns its exit status. */
     public static int run(CommandLine line, String... args) {
-        return run(line, line.getSubcommands().keySet(), args);
+        return run(line, line.getSubcommands().keySet(), UnaryOperator.identity(), args);
     }
 
     /**
      * Runs a command that has registered only some of its subcommands, and returns its exit status.
      *
      * @param subcommands the names of all of them, for suggestions
+     * @param explain completes the text of an error
      */
-    public static int run(CommandLine line, Collection<String> subcommands, String... args) {
+    public static int run(
+            CommandLine line, Collection<String> subcommands, UnaryOperator<String> explain, String... args) {
         line.setUsageHelpWidth(110);
         line.setUsageHelpAutoWidth(Boolean.getBoolean("actd.screen"));
         line.setHelpFactory(Synopsis::new);
         CommandParser.configure(line);
         var strategy = line.getExecutionStrategy();
         line.setExecutionStrategy(parsed -> strategy.execute(requireAllMatched(parsed)));
-        line.setParameterExceptionHandler((failure, given) -> onUsageError(failure, subcommands));
-        line.setExecutionExceptionHandler((failure, failed, parsed) -> onFailure(failure, failed.getErr()));
+        line.setParameterExceptionHandler((failure, given) -> onUsageError(failure, subcommands, explain));
+        line.setExecutionExceptionHandler((failure, failed, parsed) -> onFailure(failure, failed.getErr(), explain));
         try {
             return line.execute(CommandParser.commandFirst(line, List.of(args)).toArray(String[]::new));
         } catch (OutOfMemoryError e) {
             long mib = Runtime.getRuntime().maxMemory() >> 20;
             var advice = "out of memory with a heap of " + mib + " MiB: set a larger one, such as ACTD_JAVA_OPTS=-Xmx"
                     + 2 * mib + "m";
-            return onFailure(CommandException.error(advice), line.getErr());
+            return onFailure(CommandException.error(advice), line.getErr(), explain);
         }
     }
 
@@ -74,17 +77,15 @@ public final class CommandRunner {
         return parsed;
     }
 
-    private static int onUsageError(ParameterException failure, Collection<String> rootCommands) {
+    private static int onUsageError(
+            ParameterException failure, Collection<String> rootCommands, UnaryOperator<String> explain) {
         var command = failure.getCommandLine();
         var err = command.getErr();
         var name = command.getCommandSpec().qualifiedName();
-        err.println("Error: "
-                + text(
-                        failure,
-                        name,
-                        command.getParent() == null
-                                ? rootCommands
-                                : command.getSubcommands().keySet()));
+        var commands = command.getParent() == null
+                ? rootCommands
+                : command.getSubcommands().keySet();
+        err.println(explain.apply("Error: " + text(failure, name, commands)));
         err.println("Run '" + name + " --help' for usage.");
         err.flush();
         return CommandException.ERROR;
@@ -126,8 +127,8 @@ public final class CommandRunner {
                 .orElse(flag.longestName());
     }
 
-    private static int onFailure(Exception failure, PrintWriter err) {
-        err.println("Error: " + reason(failure));
+    private static int onFailure(Exception failure, PrintWriter err, UnaryOperator<String> explain) {
+        err.println(explain.apply("Error: " + reason(failure)));
         err.flush();
         return failure instanceof CommandException known ? known.exitCode() : CommandException.ERROR;
     }

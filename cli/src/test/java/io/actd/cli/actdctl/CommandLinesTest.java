@@ -196,6 +196,13 @@ class CommandLinesTest {
     }
 
     @Test
+    void invalidVariable_isNamed() {
+        var variables = actdctl.environment();
+        variables.put("ETCDCTL_DIAL_TIMEOUT", "5");
+        assertRefused("ETCDCTL_DIAL_TIMEOUT", actdctl.runWith(variables, InputStream.nullInputStream(), "get", "a"));
+    }
+
+    @Test
     void newPassword_neverGetsAMarkOrALineEnd() throws Exception {
         assertRefused("carriage return", actdctl.run("user", "add", "v:secret\r"));
         assertRefused("byte order mark", actdctl.run("user", "add", "v", "--new-user-password=\uFEFFsecret"));
