@@ -83,6 +83,7 @@ test('an import keeps lease IDs exact and the last value of a key, and refuses a
   assert.deepEqual(parseImport(text), [{ key: 'a', value: '', lease: undefined }, { key: 'b', value: '1', lease: '7587883587812566543' }]);
   assert.equal(parseImport('{"kvs":[{"key":"YQ==","value":""}]}').length, 1);
   assert.throws(() => parseImport('{"kvs":[{"key":"YQ==","version":1}]}'), /has no values/);
+  assert.deepEqual(parseImport('{"header":{}}'), []);
   assert.throws(() => parseImport('{"kvs":[{"key":""}]}'), /not an export/);
 });
 

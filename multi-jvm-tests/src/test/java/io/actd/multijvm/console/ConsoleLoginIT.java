@@ -106,7 +106,6 @@ class ConsoleLoginIT extends ConsoleTestBase {
 
         call("auth/role/grant", grant, "new/", "new0");
         call("auth/role/revoke", "{'role':'alice','key':'%s','range_end':'%s'}", "old/", "old0");
-        put("new/a", "after");
 
         browser.sees("#detail", "new/a", "after");
         browser.sees(".tree", "new/");

@@ -26,6 +26,7 @@ const PAGES = [
   { id: 'access', title: 'Access', view: Access },
   { id: 'maintenance', title: 'Maintenance', view: Maintenance },
 ];
+const SYNC_MILLIS = 10_000;
 const NEXT_THEME = { system: 'dark', dark: 'light', light: 'system' };
 const theme = () => localStorage.getItem('actd.theme') ?? 'system';
 
@@ -152,4 +153,5 @@ addEventListener('hashchange', draw);
 state.onChange = draw;
 draw();
 syncUser();
+setInterval(syncUser, SYNC_MILLIS);
 pollStatus();

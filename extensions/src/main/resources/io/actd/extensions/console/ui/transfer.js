@@ -43,7 +43,7 @@ export function parseImport(text) {
   const kvs = parse(text);
   // etcdctl omits an empty value, so a list of keys looks like a list of empty values. An export has every value.
   if (kvs.length && kvs.every(({ hasValue }) => !hasValue)) {
-    throw new Error('This file has no values, so an import would empty its keys. Create it again without --keys-only.');
+    throw new Error('This file has no values, so an import would empty its keys. If you created it with --keys-only, leave that flag out.');
   }
   const byKey = new Map(kvs.map(({ key, value, lease }) => [key, { key, value, lease }]));
   return [...byKey.keys()].sort().map(key => byKey.get(key));
@@ -51,8 +51,8 @@ export function parseImport(text) {
 
 function parse(text) {
   try {
-    // A number cannot hold a lease ID.
-    const { kvs } = JSON.parse(text.replace(/("lease"\s*:\s*)(-?\d+)/g, '$1"$2"'));
+    // A number cannot hold a lease ID. etcdctl omits an empty list.
+    const { header, kvs = header && [] } = JSON.parse(text.replace(/("lease"\s*:\s*)(-?\d+)/g, '$1"$2"'));
     const decoded = kvs.map(kv => ({ ...decodeKv(kv), hasValue: 'value' in kv }));
     if (decoded.every(({ key }) => key)) return decoded;
   } catch {
@@ -118,7 +118,10 @@ export function ImportDialog({ onClose }) {
   const [progress, setProgress] = useState(null);
   const choose = useAction(async ({ target }) => {
     setKvs([]);
-    if (target.files.length) setKvs(parseImport(await readText(target.files[0])));
+    if (!target.files.length) return;
+    const parsed = parseImport(await readText(target.files[0]));
+    if (!parsed.length) throw new Error('This file has no keys.');
+    setKvs(parsed);
   });
   async function run(_, signal) {
     try {
