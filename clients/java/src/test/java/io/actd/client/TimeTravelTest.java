@@ -77,7 +77,9 @@ class TimeTravelTest {
             assertEquals("1", changes.getFirst().change().previous().asString());
             assertTrue(changes.getFirst().time().isAfter(time));
             var preview = store.previewUndo(Keys.all(), then);
-            assertEquals(Bytes.of("a"), preview.changes().getFirst().key());
+            assertEquals(
+                    List.of(Bytes.of("b"), Bytes.of("a")),
+                    preview.changes().stream().map(Change::key).toList());
             var stale = assertThrows(StoreException.class, () -> store.undo(Keys.all(), then, then));
             assertEquals("ABORTED", stale.status());
             assertEquals(
