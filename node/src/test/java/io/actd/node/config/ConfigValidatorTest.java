@@ -152,9 +152,9 @@ class ConfigValidatorTest {
                         + " HS256 needs the file of a secret as priv-key",
                 "--auth-token=jwt,sign-method=HS256,priv-key=a,ttl=0s|--auth-token: ttl must be >0 (set to 0s)",
                 "--auth-token=jwt,sign-method=HS256,priv-key=a,ttl=x|--auth-token: ttl: time: invalid duration \"x\"",
-                "--auth-token=jwt,key=a|--auth-token: expected"
-                        + " jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"key=a\" is unknown"
-                        + " or repeated",
+                "--auth-token=jwt,key|--auth-token: expected"
+                        + " jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"key\" has no value"
+                        + " or is repeated",
                 // TLS
                 "--cipher-suites=foo|unexpected TLS cipher suite \"foo\"",
                 "--cipher-suites=TLS_RSA_WITH_AES_128_GCM_SHA265|unexpected TLS"
