@@ -51,6 +51,7 @@ class DurabilityConformanceTest {
      */
     private static final Set<String> WITHOUT_EFFECT = Set.of(
             "Authenticate",
+            "Logout",
             "LeaseKeepAlive",
             "MoveLeader",
             "TransferLeadership",
