@@ -32,6 +32,23 @@ final class ChangeFilter {
     }
 
     /**
+     * Checks that each exclusion can match a key with one of the prefixes.
+     *
+     * @throws CommandException if one cannot, for example because it is relative to a prefix
+     */
+    void requireOverlap(List<String> prefixes) {
+        for (var exclusion : excluded) {
+            var bytes = RawArguments.bytes(exclusion);
+            if (prefixes.stream()
+                    .map(RawArguments::bytes)
+                    .noneMatch(prefix -> bytes.startsWith(prefix) || prefix.startsWith(bytes))) {
+                throw CommandException.badArguments("`--exclude " + exclusion
+                        + "` is outside the keys to undo: give the whole prefix, from the start of the key");
+            }
+        }
+    }
+
+    /**
      * Merges two ascending sequences, and passes the earlier and the later state of each selected key to
      * {@code action}. A state is null if the key is absent.
      */

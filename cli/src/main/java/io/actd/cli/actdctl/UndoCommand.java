@@ -101,6 +101,7 @@ final class UndoCommand extends ClientCommand {
         if (format().equals("json") && !yes && !dryRun) {
             throw badArguments("with `--write-out=json`, undo needs `--yes` or `--dry-run`");
         }
+        filter.requireOverlap(args);
         var ranges = Range.ofPrefixes(args);
         var point = PointInTime.parse("--to", to);
         try (var history = backup.open(this)) {

@@ -120,6 +120,14 @@ class TimeTravelCommandsTest {
     }
 
     @Test
+    void undoWithARelativeExclusion_isRefused() {
+        var refused = tool.run("undo", "r/", "--to", damage("r/"), "--exclude", "c", "--yes");
+
+        assertTrue(refused.err().contains("`--exclude c` is outside the keys to undo"), refused.err());
+        assertEquals("r/a\n2\nr/c\n3\n", tool.run("get", "r/", "--prefix").out());
+    }
+
+    @Test
     void undoOfAQueueItem_isRefusedUnlessExcludedOrAllowed() {
         tool.run("put", "q/last", "1");
         tool.run("put", "q/items/0000000000000001", "job");
