@@ -207,7 +207,9 @@ class BackupTest {
     @Test
     void metricsAddressWithoutPort_isRejected() {
         var error = assertThrows(CommandException.class, () -> new BackupMetrics().serve("localhost"));
-        assertEquals("--metrics-address localhost: expected HOST:PORT", error.getMessage());
+        assertEquals(
+                "--metrics-address localhost: URL address does not have the form \"host:port\": http://localhost",
+                error.getMessage());
     }
 
     static String scrape(URI url) {
