@@ -14,6 +14,8 @@
     <!-- The jar of the client contains classes of this module. -->
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
     <module.forks>${small.module.forks}</module.forks>
+    <!-- Has the .proto files of this module and of all features. They import each other by their bare names. -->
+    <proto.directory>${project.build.directory}/all-protos</proto.directory>
   </properties>
 
   <dependencies>
@@ -66,7 +68,7 @@
           <generateClient>false</generateClient>
           <generateServer>true</generateServer>
           <protoPaths>
-            <protoPath>src/main/proto</protoPath>
+            <protoPath>${proto.directory}</protoPath>
           </protoPaths>
         </configuration>
         <executions>
@@ -84,7 +86,7 @@
         <configuration>
           <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
-            <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
+            <sourceDirectory>${proto.directory}</sourceDirectory>
           </sourceDirectories>
           <javaEnabled>false</javaEnabled>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
@@ -110,6 +112,28 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <id>collect-protos</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>initialize</phase>
+            <configuration>
+              <target>
+                <delete dir="${proto.directory}"/>
+                <copy preservelastmodified="true" todir="${proto.directory}">
+                  <fileset dir="src/main/proto"/>
+                </copy>
+                <copy flatten="true" preservelastmodified="true" todir="${proto.directory}">
+                  <fileset dir="../extensions/src/main/java" includes="**/*.proto"/>
+                </copy>
+                <!-- options.proto imports it. The copy in pekko-grpc's plugin is too old for optional fields. -->
+                <unzip dest="${proto.directory}" src="${com.google.protobuf:protobuf-java:jar}">
+                  <patternset includes="google/protobuf/descriptor.proto"/>
+                </unzip>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>keep-timestamps</id>
             <goals>
               <goal>run</goal>
@@ -119,6 +143,8 @@
               <target>
                 <property location="${project.build.directory}/generated-sources" name="generated"/>
                 <property location="${project.build.directory}/previous-sources" name="previous"/>
+                <!-- protobuf-java has the classes of descriptor.proto. -->
+                <delete dir="${generated}/pekko-grpcjava/com"/>
                 <copy overwrite="true" todir="${previous}">
                   <fileset dir="${generated}" includes="**/*.java">
                     <different targetdir="${previous}"/>

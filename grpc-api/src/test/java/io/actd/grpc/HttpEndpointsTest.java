@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import com.google.protobuf.Empty;
 import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.HttpAccess;
@@ -316,7 +317,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void reflection_namesTheServices() throws Exception { // spec MD-6
+    void reflection_namesTheServicesAndServesTheirImports() throws Exception { // spec MD-6
         var responses = new ReceivedResponses<Empty, Empty>();
         var requests = StreamCallsTest.bidi(
                 server.channel(),
@@ -327,6 +328,11 @@ class HttpEndpointsTest {
         requests.onNext(Empty.parseFrom(new byte[] {0x3a, 0})); // list_services
         var names = new String(responses.next().toByteArray(), StandardCharsets.ISO_8859_1);
         assertTrue(names.contains("etcdserverpb.KV") && names.contains("grpc.health.v1.Health"), names);
+        for (var file : List.of("quota.proto", "options.proto", "google/protobuf/descriptor.proto")) {
+            requests.onNext(Empty.parseFrom(("\032" + (char) file.length() + file).getBytes(StandardCharsets.UTF_8))); // file_by_filename
+            var descriptor = new String(responses.next().toByteArray(), StandardCharsets.ISO_8859_1);
+            assertTrue(descriptor.contains(file.startsWith("google") ? "FieldOptions" : "actdpb"), file);
+        }
         responses.cancel();
     }
 }

@@ -1,5 +1,8 @@
 package io.actd.protocol;
 
+import java.util.Map;
+import java.util.EnumMap;
+import io.actd.protocol.option.Options;
 import io.actd.protocol.api.InternalRaftRequest;
 
 /**
@@ -85,43 +88,21 @@ public enum Feature {
      * no release has yet.
      */
     public static Feature of(InternalRaftRequest.CommandCase command) {
-        return switch (command) {
-            case RANGE,
-                    PUT,
-                    DELETE_RANGE,
-                    TXN,
-                    COMPACTION,
-                    LEASE_GRANT,
-                    LEASE_REVOKE,
-                    LEASE_CHECKPOINT,
-                    ALARM,
-                    AUTH_ENABLE,
-                    AUTH_DISABLE,
-                    AUTHENTICATE,
-                    AUTH_STATUS,
-                    AUTH_USER_ADD,
-                    AUTH_USER_DELETE,
-                    AUTH_USER_GET,
-                    AUTH_USER_CHANGE_PASSWORD,
-                    AUTH_USER_GRANT_ROLE,
-                    AUTH_USER_REVOKE_ROLE,
-                    AUTH_USER_LIST,
-                    AUTH_ROLE_LIST,
-                    AUTH_ROLE_ADD,
-                    AUTH_ROLE_DELETE,
-                    AUTH_ROLE_GET,
-                    AUTH_ROLE_GRANT_PERMISSION,
-                    AUTH_ROLE_REVOKE_PERMISSION,
-                    CLUSTER_VERSION_SET,
-                    CLUSTER_MEMBER_ATTR_SET,
-                    DOWNGRADE_INFO_SET,
-                    DOWNGRADE_VERSION_TEST,
-                    COMMAND_NOT_SET -> ETCD;
-            case QUOTA_SET, UNDO, MEMBERSHIP_SET, MEMBER_DRAIN, MANAGED_UPDATE -> EXTENSIONS;
-            case STANDBY_UPDATE -> STANDBY;
-            case REVISION_JUMP -> REVISION_JUMP;
-            case TOKEN_REVOKE -> LOGOUT;
-        };
+        return Commands.FEATURES.getOrDefault(command, ETCD);
+    }
+
+    /** Has the options of {@code command.proto}. A separate class, so that clients do not load its descriptors. */
+    private static final class Commands {
+        static final Map<InternalRaftRequest.CommandCase, Feature> FEATURES =
+                new EnumMap<>(InternalRaftRequest.CommandCase.class);
+
+        static {
+            for (var field : InternalRaftRequest.getDescriptor().getFields()) {
+                var name = field.getOptions().getExtension(Options.feature);
+                if (name.isEmpty()) continue;
+                FEATURES.put(InternalRaftRequest.CommandCase.forNumber(field.getNumber()), valueOf(name));
+            }
+        }
     }
 
     /** Returns the newest feature of this build. */

@@ -332,7 +332,8 @@ public final class Call implements Requester {
     public Permissions permissions() {
         var checked = permissions;
         if (checked != null && checked.auth() == member().state().auth()) return checked;
-        var mode = policy.audit() == Operation.AuditKind.READ ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
+        boolean readsKeys = policy.kind() == Operation.Kind.READ || policy.kind() == Operation.Kind.BACKUP;
+        var mode = readsKeys ? AuthChecks.Mode.CURRENT_REVISION : AuthChecks.Mode.FULL;
         checked = checkPermissions(operation instanceof Command ? AuthChecks.Mode.PRELIMINARY : mode);
         permissions = checked;
         return checked;
@@ -355,7 +356,7 @@ public final class Call implements Requester {
                 && !identity.user().isEmpty()) {
             root.client = new Client(Client.Kind.USER, identity.user());
             boolean mayLast =
-                    root.policy.audit() == Operation.AuditKind.LOCK || root.operation instanceof StreamOperation;
+                    clientKind() == Operation.Kind.LOCK || root.operation instanceof StreamOperation;
             if (mayLast && root.owner == null) root.owner = CallOwner.of(identity, presented, auth);
         }
     }
@@ -480,6 +481,11 @@ public final class Call implements Requester {
 
     public Operation.Policy policy() {
         return policy;
+    }
+
+    /** Returns the kind of the client's request, also in a nested call. */
+    public Operation.Kind clientKind() {
+        return root.policy.kind();
     }
 
     public MemberApi member() {

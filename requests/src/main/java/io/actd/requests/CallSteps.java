@@ -430,7 +430,7 @@ final class CallSteps {
         if ((error.is(EtcdError.CANCELED) || error.is(EtcdError.TOO_MANY_REQUESTS)) && call.isAbandoned()) {
             return new RpcException(GrpcStatus.CONTEXT_CANCELED);
         }
-        return call.policy().audit() == Operation.AuditKind.LOCK ? error.asLockError() : error;
+        return call.policy().kind() == Operation.Kind.LOCK ? error.asLockError() : error;
     }
 
     // Nested calls.

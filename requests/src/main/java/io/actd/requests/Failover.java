@@ -10,7 +10,7 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.requests.FailoverPolicy.Kind;
-import io.actd.statemachine.operation.Operation.AuditKind;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.actd.statemachine.operation.Operation.ServedBy;
@@ -201,11 +201,11 @@ final class Failover {
         if (call.isBlocking()) return Kind.LOCK_WAIT;
         if (call.isLongLived()) {
             if (call.isWrite()) return Kind.KEEP_ALIVE;
-            if (call.policy().audit() == AuditKind.LOCK) return Kind.OBSERVE;
+            if (call.policy().kind() == Operation.Kind.LOCK) return Kind.OBSERVE;
             return call.drain() == null ? Kind.NEW_WATCH : Kind.OPEN_WATCH;
         }
         if (call.policy().priority() == Priority.STATUS) return Kind.STATUS;
-        if (call.operation().request() instanceof AuthenticateRequest) return Kind.LOGIN;
+        if (call.policy().kind() == Operation.Kind.LOGIN) return Kind.LOGIN;
         return call.isWrite() ? Kind.WRITE : Kind.READ;
     }
 
@@ -235,10 +235,10 @@ final class Failover {
         boolean hasJustFoundLeader =
                 status.fitness().has(Problem.NO_LEADER) && member.status().hasLeader();
         return status.fitness().find(problem -> switch (problem) {
-            case FULL_DISK, FULL_HEAP -> needsLog(call) || policy.audit() != AuditKind.ADMIN;
+            case FULL_DISK, FULL_HEAP -> needsLog(call) || !policy.kind().isOperatorRequest();
             // The member still follows the leader, so an operator's command is worth an attempt.
             case NO_ROOM_FOR_SNAPSHOT, LOW_HEAP, QUOTA ->
-                !forwarded && call.flow().priority() != Priority.ADMIN && policy.audit() != AuditKind.ADMIN;
+                !forwarded && call.flow().priority() != Priority.ADMIN && !policy.kind().isOperatorRequest();
             case CUT_OFF -> needsLog(call) && !hasJustFoundLeader;
             case FAR_BEHIND, STALLED -> !forwarded && needsLog(call);
             default -> false;

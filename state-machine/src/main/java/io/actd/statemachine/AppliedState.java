@@ -156,7 +156,7 @@ final class AppliedState implements State {
      */
     Result execute(Command command, InternalRaftRequest entry) {
         var caller = check(command, entry);
-        return applyFrom(0, entry, passed -> {
+        return applyFrom(0, entry, command, passed -> {
             RequestException.throwIfError(blockingAlarm(command, entry));
             return apply(exemptUsage.charging(evaluate(command, passed, caller), entry, this));
         });
@@ -166,8 +166,8 @@ final class AppliedState implements State {
      * Returns the result that a step has kept for this entry. It never runs the command, which is not taken from the
      * log.
      */
-    Result keptResult(InternalRaftRequest entry) {
-        return applyFrom(0, entry, passed -> {
+    Result keptResult(Command command, InternalRaftRequest entry) {
+        return applyFrom(0, entry, command, passed -> {
             throw new IllegalStateException("no step has kept the result");
         });
     }
@@ -194,9 +194,9 @@ final class AppliedState implements State {
     }
 
     /** Runs the steps from this position on, each around the next, and the command inside the last. */
-    private Result applyFrom(int step, InternalRaftRequest entry, Function<InternalRaftRequest, Result> command) {
-        if (step == steps.size()) return command.apply(entry);
-        return steps.get(step).apply(this, entry, passed -> applyFrom(step + 1, passed, command));
+    private Result applyFrom(int step, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> last) {
+        if (step == steps.size()) return last.apply(entry);
+        return steps.get(step).apply(this, entry, command, passed -> applyFrom(step + 1, passed, command, last));
     }
 
     /** Evaluates a command, and lets each step judge its effect. It only reads. */

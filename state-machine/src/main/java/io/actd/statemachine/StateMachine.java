@@ -339,7 +339,7 @@ public final class StateMachine implements AutoCloseable {
         } catch (RequestException rejected) {
             return null;
         }
-        return execute(payload.requestId(), 0, CommandCase.COMMAND_NOT_SET, () -> state.keptResult(entry));
+        return execute(payload.requestId(), 0, CommandCase.COMMAND_NOT_SET, () -> state.keptResult(command, entry));
     }
 
     /**

@@ -246,10 +246,11 @@ class LessorResponsesTest {
                 .limit(100)
                 .toList();
         fixture.keepAlive(1); // follows them in the mailbox
-        assertEquals(1, tasks.size());
-        for (int i = 0; i < 2 && !calls.getLast().isDone(); i++) {
-            tasks.poll(60, TimeUnit.SECONDS).run();
-        }
+        // The lessor may still be finishing a list of the fixture, so the first task can come later.
+        var first = tasks.poll(60, TimeUnit.SECONDS);
+        assertEquals(0, tasks.size());
+        first.run();
+        if (!calls.getLast().isDone()) tasks.poll(60, TimeUnit.SECONDS).run();
         for (var call : calls) {
             assertEquals(1, LessorFixture.ok(LeaseLeasesResponse.class, call).getLeasesCount());
         }

@@ -35,7 +35,7 @@ import io.actd.statemachine.auth.AuthQuery;
 import io.actd.statemachine.cluster.MemberList;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.Operation.AuditKind;
+import io.actd.extensions.audit.AuditKind;
 import io.actd.statemachine.operation.Operation.BlockedBy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,7 +104,7 @@ class AdmissionConformanceTest {
     @Test
     void everyMethodOfTheProtoFiles_hasAnOperationAndARoute() throws IOException {
         var declared = new ArrayList<String>();
-        try (var files = Files.newDirectoryStream(Path.of("../protocol/src/main/proto"), "*.proto")) {
+        try (var files = Files.newDirectoryStream(Path.of("../protocol/target/all-protos"), "*.proto")) {
             for (var file : files) {
                 Pattern.compile("(?m)^\\s*rpc\\s+(\\w+)")
                         .matcher(Files.readString(file))
@@ -240,7 +240,7 @@ class AdmissionConformanceTest {
         } else {
             assertFalse(
                     each.policy().blockedBy() == BlockedBy.ANY_ALARM
-                            && each.policy().audit() == AuditKind.WRITE,
+                            && AuditKind.of(each.policy().kind()) == AuditKind.WRITE,
                     "must put a key so that its cost can be checked, see Fixture.valueOf: " + outcome);
         }
         return outcome;
@@ -265,7 +265,7 @@ class AdmissionConformanceTest {
             assertFalse(each.isReadOnly(), "is declared READ_ONLY: " + outcome);
             assertFalse(
                     Arrays.asList(null, AuditKind.READ, AuditKind.WATCH)
-                            .contains(each.policy().audit()),
+                            .contains(AuditKind.of(each.policy().kind())),
                     "is not audited as a change: " + outcome);
         }
         return outcome;
@@ -349,9 +349,9 @@ class AdmissionConformanceTest {
                 .filter(line -> line.contains("\"user\":\"" + user.login()))
                 .toList();
         Case.checkAll(cases, each -> {
-            assertNotEquals(null, each.policy().audit(), "the audit kind");
+            assertNotEquals(null, AuditKind.of(each.policy().kind()), "the audit kind");
             assertEquals(
-                    kinds.contains(each.policy().audit()),
+                    kinds.contains(AuditKind.of(each.policy().kind())),
                     lines.stream().anyMatch(line -> expected.get(each).stream().allMatch(line::contains)),
                     "audited with " + kinds);
         });

@@ -15,7 +15,7 @@ import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.requests.StreamOperation;
 import io.actd.requests.service.RpcMethods;
-import io.actd.statemachine.operation.Operation.AuditKind;
+import io.actd.extensions.audit.AuditKind;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
 import io.grpc.ManagedChannel;
@@ -171,8 +171,8 @@ class MemoryConformanceTest {
     private void renewAfter(Case each) {
         if (each.isReadOnly()) return;
         fixture.resetModes();
-        if (each.policy().audit() == AuditKind.AUTH) fixture.renewUser();
-        else if (each.policy().audit() != AuditKind.ADMIN) renewKeys();
+        if (AuditKind.of(each.policy().kind()) == AuditKind.AUTH) fixture.renewUser();
+        else if (AuditKind.of(each.policy().kind()) != AuditKind.ADMIN) renewKeys();
     }
 
     /** Also discards the old keys, so that the store stays small. */

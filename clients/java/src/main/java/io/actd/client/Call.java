@@ -184,7 +184,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         // Lease calls are retried even without an ID. But a second grant leaves an unused lease, and a second
         // revocation may hit a new lease with the same ID.
         return (idempotency == Idempotency.AT_MOST_ONCE || LeaseGrpc.SERVICE_NAME.equals(method.getServiceName()))
-                && RequestIds.METHODS.contains(method);
+                && RequestIds.appliesTo(method);
     }
 
     private boolean needsExtensions() {

@@ -1,5 +1,7 @@
 package io.actd.client;
 
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.actd.protocol.option.Options;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrpc;
@@ -22,15 +24,6 @@ import org.jspecify.annotations.Nullable;
  * member may have ignored the ID and then have been upgraded. Later calls refresh the answer in the background.
  */
 final class RequestIds {
-    /** The methods that a cluster which supports IDs applies once for each ID. */
-    static final Set<MethodDescriptor<?, ?>> METHODS = Set.of(
-            KVGrpc.getPutMethod(),
-            KVGrpc.getTxnMethod(),
-            KVGrpc.getDeleteRangeMethod(),
-            LeaseGrpc.getLeaseGrantMethod(),
-            LeaseGrpc.getLeaseRevokeMethod(),
-            ExtensionGrpc.getUndoMethod());
-
     private static final long MIN_REFRESH_NANOS = Duration.ofMillis(100).toNanos();
     private static final long MAX_REFRESH_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -55,6 +48,12 @@ final class RequestIds {
 
     RequestIds(Supplier<Call<?, ?, Boolean>> askCluster) {
         this.askCluster = askCluster;
+    }
+
+    /** Returns whether a cluster that supports IDs applies this method once for each ID. */
+    static boolean appliesTo(MethodDescriptor<?, ?> method) {
+        return method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema
+                && schema.getMethodDescriptor().getOutputType().getOptions().hasExtension(Options.resultNumber);
     }
 
     /**

@@ -64,7 +64,7 @@ class FaultTest extends ServerTest {
         for (var url : List.of("http://no_such_host:2379", "no_such_host:2379")) {
             Timeouts.assertUnavailable("resolve host no_such_host", Settings.of(url), client -> client.get("b"));
         }
-        for (var url : List.of("http://db1:99999", "http://db_1:99999", "http://db_1", "http://:2379")) {
+        for (var url : List.of("http://db1:99999", "http://db_1:99999", "http://db_1")) {
             assertThrows(IllegalArgumentException.class, () -> Settings.of(url), url);
         }
     }

@@ -13,7 +13,6 @@ import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcMethod;
 import io.actd.statemachine.operation.Operation;
-import io.actd.statemachine.operation.Operation.AuditKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -59,7 +58,7 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
      */
     @Nullable
     Entry begin(RpcMethod<?> method, Operation operation, Call call) {
-        return records(operation.policy().audit()) ? new Entry(method, operation.request(), call) : null;
+        return records(AuditKind.of(operation.policy().kind())) ? new Entry(method, operation.request(), call) : null;
     }
 
     @Override

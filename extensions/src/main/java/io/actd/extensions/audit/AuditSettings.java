@@ -3,7 +3,6 @@ package io.actd.extensions.audit;
 import com.google.protobuf.ByteString;
 import io.actd.extensions.Flags;
 import io.actd.persistence.environment.RotatingFile;
-import io.actd.statemachine.operation.Operation.AuditKind;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.actd.extensions.audit;
 
+import io.actd.protocol.option.Options;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -12,76 +13,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Writes the audited fields of a request. Only the fields on an allowlist are recorded, so that a new field cannot leak
- * a value or a password. {@code AuditedFieldsTest} fails until each field of a new request is either listed here or
- * left out on purpose.
+ * Writes the audited fields of a request. Only the fields with the option {@code audited} are recorded, so that a new field cannot leak a value or a password.
  */
 public final class AuditedFields {
-    private static final Set<String> ALLOWLIST = Set.of(
-            // keys and revisions
-            "key",
-            "range_end",
-            "lease",
-            "revision",
-            "start_revision",
-            "after_revision",
-            "to_revision",
-            "unchanged_since",
-            "unix_millis",
-            "dry_run",
-            "force",
-            "bump_revision",
-            "ignore_clients",
-            "physical",
-            "compare",
-            "success",
-            "failure",
-            "request_range",
-            "request_put",
-            "request_delete_range",
-            "request_txn",
-            "create_request",
-            "leader",
-            // usage and quotas
-            "prefix",
-            "quota",
-            "max_keys",
-            "max_bytes",
-            "max_history_bytes",
-            "role_quota",
-            "max_requests_per_second",
-            "max_writes_per_second",
-            "max_write_bytes_per_second",
-            "max_watches",
-            "max_leases",
-            // leases, users, roles, members and alarms
-            "ID",
-            "TTL",
-            "keys",
-            "name",
-            "user",
-            "role",
-            "perm",
-            "permType",
-            "options",
-            "no_password",
-            "peerURLs",
-            "isLearner",
-            "memberID",
-            "targetID",
-            "target_id",
-            "alarm",
-            "action",
-            "version",
-            // managed membership
-            "settings",
-            "voters",
-            "leader_zone",
-            "voter_grace_millis",
-            "replica_grace_millis",
-            "paused",
-            "cancel");
-
     private static final ByteString MAX_BYTE = ByteString.copyFrom(new byte[] {-1});
 
     private static final Map<Descriptor, List<FieldDescriptor>> BY_TYPE = new ConcurrentHashMap<>();
@@ -90,7 +24,7 @@ public final class AuditedFields {
 
     /** Returns whether the audit log shows this field of a request. */
     public static boolean isRecorded(FieldDescriptor field) {
-        return ALLOWLIST.contains(field.getName());
+        return field.getOptions().getExtension(Options.audited);
     }
 
     private static List<FieldDescriptor> recordedFields(Descriptor type) {

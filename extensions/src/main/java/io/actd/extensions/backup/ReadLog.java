@@ -22,7 +22,7 @@ public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer
         implements Procedure, RootOperation {
     @Override
     public Policy policy() {
-        return Policy.read(Priority.BULK, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        return Policy.read(Priority.BULK, Kind.BACKUP, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
     }
 
     @Override

@@ -29,7 +29,7 @@ public record ClusterStatus(
     @Override
     public Policy policy() {
         return Policy.read(
-                Priority.STATUS, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL_WITHOUT_QUORUM);
+                Priority.STATUS, Kind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL_WITHOUT_QUORUM);
     }
 
     @Override

@@ -20,7 +20,7 @@ public record StatusAuthenticate(StatusAuthenticateRequest request) implements L
     @Override
     public Policy policy() {
         return Policy.read(
-                Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL_WITHOUT_QUORUM);
+                Priority.ADMIN, Kind.LOGIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL_WITHOUT_QUORUM);
     }
 
     @Override

@@ -26,7 +26,7 @@ public record Decode(DecodeRequest request) implements Query.WithWorkingMemory, 
 
     @Override
     public Policy policy() {
-        return Policy.read(Priority.BULK, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        return Policy.read(Priority.BULK, Kind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
     }
 
     @Override

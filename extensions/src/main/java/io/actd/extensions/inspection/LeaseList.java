@@ -36,7 +36,7 @@ public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Sema
 
     @Override
     public Policy policy() {
-        return Policy.read(Priority.BULK, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        return Policy.read(Priority.BULK, Kind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
     }
 
     @Override

@@ -29,7 +29,7 @@ public record Logout(LogoutRequest request) implements Procedure, SimpleOperatio
     /** Is linearizable, because another member may just have issued the token. */
     @Override
     public Policy policy() {
-        return Policy.write(Priority.ADMIN, AuditKind.AUTH, Feature.LOGOUT, BlockedBy.NONE, Idempotence.IDEMPOTENT)
+        return Policy.write(Priority.ADMIN, Kind.LOGIN, Feature.LOGOUT, BlockedBy.NONE, Idempotence.IDEMPOTENT)
                 .with(Consistency.LINEARIZABLE);
     }
 

@@ -83,7 +83,7 @@ final class ManagedCommands {
         @Override
         default Policy policy() {
             return Policy.write(
-                    Priority.ADMIN, AuditKind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+                    Priority.ADMIN, Kind.MAINTENANCE, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
         }
     }
 

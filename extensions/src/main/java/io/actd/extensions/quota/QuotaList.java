@@ -15,7 +15,7 @@ public record QuotaList(QuotaListRequest request) implements Query, UserOperatio
     @Override
     public Policy policy() {
         var consistency = Consistency.of(request.getSerializable());
-        return Policy.read(Priority.ADMIN, AuditKind.READ, Feature.EXTENSIONS, consistency, ServedBy.VOTERS);
+        return Policy.read(Priority.ADMIN, Kind.READ, Feature.EXTENSIONS, consistency, ServedBy.VOTERS);
     }
 
     @Override

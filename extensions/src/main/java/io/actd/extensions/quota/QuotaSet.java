@@ -24,7 +24,7 @@ record QuotaSet(QuotaSetRequest request) implements Command, RootOperation {
     @Override
     public Policy policy() {
         return Policy.write(
-                Priority.ADMIN, AuditKind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+                Priority.ADMIN, Kind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
     @Override

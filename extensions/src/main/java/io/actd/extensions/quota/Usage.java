@@ -22,7 +22,7 @@ public record Usage(UsageRequest request, long deadlineNanos) implements Query {
     @Override
     public Policy policy() {
         var consistency = Consistency.of(request.getSerializable());
-        return Policy.read(Priority.BULK, AuditKind.READ, Feature.EXTENSIONS, consistency, ServedBy.VOTERS);
+        return Policy.read(Priority.BULK, Kind.READ, Feature.EXTENSIONS, consistency, ServedBy.VOTERS);
     }
 
     @Override

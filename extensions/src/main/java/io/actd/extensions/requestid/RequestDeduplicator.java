@@ -35,7 +35,7 @@ final class RequestDeduplicator implements ApplyStep {
     }
 
     @Override
-    public Result apply(State state, InternalRaftRequest entry, Function<InternalRaftRequest, Result> next) {
+    public Result apply(State state, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> next) {
         if (entry.getClientRequestId().isEmpty()) return next.apply(entry);
         var table = RequestTable.of(state);
         var fingerprint = RequestFingerprint.parse(entry.getClientRequestId());
@@ -46,7 +46,7 @@ final class RequestDeduplicator implements ApplyStep {
             var record = ByteBuffer.wrap(kept);
             if (record.getLong() != fingerprint.request()) throw reject(table, EtcdError.REQUEST_ID_REUSED, "");
             table.replays.increment();
-            return ResultCodec.decode(record, state);
+            return ResultCodec.decode(record, command, state);
         }
         long now = entry.getUnixMillis();
         long limit = entry.getQuotaDefaults().getRequestIdBytes();

@@ -1,5 +1,7 @@
 package io.actd.extensions.requestid;
 
+import io.actd.statemachine.operation.Command;
+import io.actd.protocol.option.Options;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes the result of a command for its retries: an error, or a response without its header and key-values. The
  * key-values stay in the store's history, so the record says only where to read them. A plain Put takes about 6 bytes.
  */
-public final class ResultCodec {
+final class ResultCodec {
     /** Above this size, only the revision of a response is kept. */
     static final int MAX_BYTES = 64 << 10;
 
@@ -50,29 +52,11 @@ public final class ResultCodec {
 
     private static final int BUFFER_BYTES = 64;
 
-    // [persistent] The first number of a record is one of these, or a position in RESPONSES.
+    // [persistent] The first number of a record is one of these, or the option result_number of the response.
     private static final int FAILURE = 127;
     private static final int REVISION_ONLY = 126;
 
-    /** The responses of all commands whose policy is {@code DEDUPLICATED}, as a test verifies. Append new ones. */
-    private static final List<Message> RESPONSES = List.of(
-            PutResponse.getDefaultInstance(),
-            DeleteRangeResponse.getDefaultInstance(),
-            TxnResponse.getDefaultInstance(),
-            LeaseGrantResponse.getDefaultInstance(),
-            LeaseRevokeResponse.getDefaultInstance(),
-            UndoResponse.getDefaultInstance());
-
     private ResultCodec() {}
-
-    /**
-     * Returns whether a retry can get a response of this type. For any other type, it only learns that the command was
-     * applied.
-     */
-    public static boolean canKeep(Descriptors.Descriptor type) {
-        return RESPONSES.stream()
-                .anyMatch(response -> response.getDescriptorForType().equals(type));
-    }
 
     static byte[] encode(Outcome.Failure failure) {
         var detail = Ascii.truncate(failure.detail(), MAX_DETAIL_CHARS, "");
@@ -88,9 +72,9 @@ public final class ResultCodec {
     static byte[] encode(Result result, long revision, int maxBytes) {
         var response = result.response();
         var deferred = result.deferred();
-        int type = RESPONSES.indexOf(response.getDefaultInstanceForType());
-        if (type >= 0) {
-            var record = encode(type, revision, out -> {
+        var options = response.getDescriptorForType().getOptions();
+        if (options.hasExtension(Options.resultNumber)) {
+            var record = encode(options.getExtension(Options.resultNumber), revision, out -> {
                 out.writeMessageNoTag(
                         response.toBuilder().clearField(header(response)).build());
                 if (deferred != null) {
@@ -125,7 +109,7 @@ public final class ResultCodec {
     }
 
     /** Returns the result without its effects. It fails with RESULT_UNAVAILABLE if it cannot be complete. */
-    static Result decode(ByteBuffer record, State state) {
+    static Result decode(ByteBuffer record, Command command, State state) {
         var store = state.store();
         var in = CodedInputStream.newInstance(record);
         try {
@@ -135,7 +119,11 @@ public final class ResultCodec {
             if (type == REVISION_ONLY) throw unavailable(revision, "too large to keep");
             var body = in.readBytes().newCodedInput();
             body.setRecursionLimit(RECURSION_LIMIT);
-            var empty = RESPONSES.get(type);
+            var empty = command.emptyResponse();
+            // Only a request with the same hash as another kind of request gets here with the wrong type.
+            if (empty == null || empty.getDescriptorForType().getOptions().getExtension(Options.resultNumber) != type) {
+                throw new RequestException(EtcdError.REQUEST_ID_REUSED);
+            }
             var response = empty.newBuilderForType().mergeFrom(body).setField(header(empty), state.header(revision));
             List<@Nullable Read> reads = new ArrayList<>();
             while (!in.isAtEnd()) {

@@ -1,5 +1,6 @@
 package io.actd.extensions.standby;
 
+import io.actd.statemachine.operation.Operation.Kind;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
@@ -34,10 +35,10 @@ final class FencedSource {
     /** An operator can still inspect the cluster, back it up, and lift the fence. */
     private static boolean readsData(Call call) {
         var policy = call.policy();
-        var request = call.operation().request();
         return policy.idempotence() == Idempotence.READ_ONLY
                 && policy.priority() != Priority.STATUS
                 && policy.priority() != Priority.ADMIN
-                && !(request instanceof SnapshotRequest || request instanceof ReadLogRequest);
+                && policy.kind() != Kind.ADMIN
+                && policy.kind() != Kind.BACKUP;
     }
 }

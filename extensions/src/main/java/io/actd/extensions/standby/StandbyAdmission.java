@@ -18,7 +18,7 @@ import io.actd.requests.auth.Authenticate;
 import io.actd.requests.cluster.StatusReport;
 import io.actd.requests.maintenance.PhysicalCompact;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.Operation.AuditKind;
+import io.actd.statemachine.operation.Operation.Kind;
 import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Operation.Idempotence;
 import io.actd.statemachine.operation.Operation.Priority;
@@ -35,23 +35,6 @@ import org.jspecify.annotations.Nullable;
  * @param member starts the {@link Standby} if necessary, so it is not called while the cluster accepts writes
  */
 record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) implements CallListener {
-    /** The methods that work before the standby has the source's users, when anybody may call them. */
-    private static final Set<String> ALWAYS =
-            Set.of("Authenticate", "StatusAuthenticate", "Logout", "AuthStatus", "MemberList", "StandbyChange");
-
-    /** The methods that concern only the standby's own members. */
-    private static final Set<String> MAINTENANCE = Set.of(
-            "MemberAdd",
-            "MemberRemove",
-            "MemberUpdate",
-            "MemberPromote",
-            "MemberDrain",
-            "MembershipSet",
-            "MoveLeader",
-            "TransferLeadership",
-            "Downgrade",
-            "Defragment");
-
     static RequestException usersOutdated() {
         return new RequestException(
                 EtcdError.STANDBY_BEHIND,
@@ -63,16 +46,17 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
         return phase == Phase.NONE ? settings.isEnabled() : !StandbyTable.acceptsWrites(phase);
     }
 
-    private static boolean isAlwaysServed(RpcMethod<?> method, Call call) {
-        return call.policy().priority() == Priority.STATUS
-                || ALWAYS.contains(method.descriptor().getName());
+    /** Returns whether the call works before the standby has the source's users, when anybody may make it. */
+    private static boolean isAlwaysServed(Call call) {
+        return switch (call.clientKind()) {
+            case LOGIN, DISCOVERY, TAKEOVER -> true;
+            default -> call.policy().priority() == Priority.STATUS;
+        };
     }
 
-    /** A standby must not accept the fence of a second standby, because its own source would go on writing. */
-    private static boolean isMaintenance(RpcMethod<?> method, Call call) {
-        return MAINTENANCE.contains(method.descriptor().getName())
-                || (call.operation().request() instanceof AlarmRequest alarm
-                        && alarm.getAction() != AlarmRequest.AlarmAction.ACTIVATE);
+    /** Raising an alarm is no maintenance. A standby must not accept a fence, because its source would go on writing. */
+    private static boolean isMaintenance(Call call) {
+        return call.clientKind() == Kind.MAINTENANCE;
     }
 
     private static boolean isWrite(Call call) {
@@ -81,7 +65,7 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
 
     @Override
     public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
-        if (!isStandby(call) || isAlwaysServed(method, call)) return null;
+        if (!isStandby(call) || isAlwaysServed(call)) return null;
         var state = member.get().visibleState();
         if (state.getUsersOutdated()) throw RpcException.of(usersOutdated());
         if (state.getPhase() != Phase.SEEDING && state.getPhase() != Phase.CLEARING) {
@@ -91,7 +75,7 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
             }
             return null;
         }
-        boolean isMaintenance = isMaintenance(method, call);
+        boolean isMaintenance = isMaintenance(call);
         if (isMaintenance && state.getSourceClusterId() != 0) return null;
         if (!isMaintenance && isWrite(call) && !settings.forwardsWrites()) {
             throw new RpcException(EtcdError.STANDBY_READ_ONLY);
@@ -107,7 +91,7 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
     /** Ends an open stream at its first response after the users have become outdated, or have ceased to protect it. */
     @Override
     public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
-        if (!method.descriptor().isServerStreaming() || !isStandby(call) || isAlwaysServed(method, call)) return null;
+        if (!method.descriptor().isServerStreaming() || !isStandby(call) || isAlwaysServed(call)) return null;
         return new Observer() {
             @Override
             public void onResponse(ResponseBody response) {
@@ -123,18 +107,18 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
 
     @Override
     public @Nullable CompletionStage<?> catchUp(RpcMethod<?> method, Call call) {
-        return isStandby(call) && needsSource(method, call)
+        return isStandby(call) && needsSource(call)
                 ? member.get().sourceRevision.awaitCurrent()
                 : null;
     }
 
     /** Linearizable reads must see the source's state, and a write must not be denied for an old permission. */
-    private boolean needsSource(RpcMethod<?> method, Call call) {
+    private boolean needsSource(Call call) {
         // A standby of this standby takes the revision for its own reads from that response.
         if (call.operation().request() instanceof AuthStatusRequest) {
             return Fence.isStandbyName(call.caller().apiVersion());
         }
-        if (isAlwaysServed(method, call) || isMaintenance(method, call)) return false;
+        if (isAlwaysServed(call) || isMaintenance(call)) return false;
         if (!isWrite(call)) return call.policy().consistency() == Consistency.LINEARIZABLE;
         return settings.forwardsWrites()
                 && StandbyTable.follows(member.get().state().getPhase())
@@ -157,7 +141,7 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
             return call.execute(new StatusReport(status.request(), false), StatusResponse.class)
                     .thenApply(Optional::of);
         }
-        if (isAlwaysServed(method, call) || isMaintenance(method, call)) return null;
+        if (isAlwaysServed(call) || isMaintenance(call)) return null;
         requireProtection(member.get()); // the call may have waited for users that no longer protect the copy
         return route(call, member.get());
     }
@@ -174,7 +158,7 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
 
     private static boolean consistsOfCommands(Call call) {
         return call.operation() instanceof PhysicalCompact
-                || (call.policy().audit() == AuditKind.LOCK && !(call.operation() instanceof Command));
+                || (call.policy().kind() == Kind.LOCK && !(call.operation() instanceof Command));
     }
 
     private static void requireForwardable(Call call) {

@@ -19,7 +19,7 @@ record StandbyChange(StandbyChangeRequest request, Supplier<ActorRef<Standby.Com
         implements Procedure, RootOperation {
     @Override
     public Policy policy() {
-        return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.STANDBY, BlockedBy.NONE, Idempotence.NONE)
+        return Policy.write(Priority.ADMIN, Kind.TAKEOVER, Feature.STANDBY, BlockedBy.NONE, Idempotence.NONE)
                 .with(Consistency.LINEARIZABLE);
     }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 record ClientActivity(ClientActivityRequest request, Timeline timeline) implements Procedure, RootOperation {
     @Override
     public Policy policy() {
-        return Policy.read(Priority.ADMIN, AuditKind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        return Policy.read(Priority.ADMIN, Kind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
     }
 
     @Override

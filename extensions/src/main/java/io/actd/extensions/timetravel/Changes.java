@@ -33,7 +33,7 @@ public record Changes(ChangesRequest request) implements Query {
     /** Returns the policy of all reads of history. */
     static Policy policy(boolean serializable) {
         return Policy.read(
-                Priority.BULK, AuditKind.READ, Feature.EXTENSIONS, Consistency.of(serializable), ServedBy.VOTERS);
+                Priority.BULK, Kind.READ, Feature.EXTENSIONS, Consistency.of(serializable), ServedBy.VOTERS);
     }
 
     @Override

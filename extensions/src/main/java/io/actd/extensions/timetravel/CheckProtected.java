@@ -21,7 +21,7 @@ public record CheckProtected(CheckProtectedRequest request) implements Query {
 
     @Override
     public Policy policy() {
-        return Policy.read(Priority.BULK, AuditKind.READ, Feature.ETCD, Consistency.LINEARIZABLE, ServedBy.ALL);
+        return Policy.read(Priority.BULK, Kind.READ, Feature.ETCD, Consistency.LINEARIZABLE, ServedBy.ALL);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.actd.extensions.timetravel;
 
+import io.actd.protocol.extension.UndoResponse;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.WriteTxn;
 import io.actd.persistence.mvcc.index.KeyRange;
@@ -35,7 +36,7 @@ public record Undo(UndoRequest request) implements Command {
     @Override
     public Policy policy() {
         return Policy.write(
-                        Priority.BULK, AuditKind.WRITE, Feature.EXTENSIONS, BlockedBy.CORRUPT, Idempotence.DEDUPLICATED)
+                        Priority.BULK, Kind.WRITE, Feature.EXTENSIONS, BlockedBy.CORRUPT, Idempotence.DEDUPLICATED)
                 .with(Consistency.LINEARIZABLE);
     }
 
@@ -86,6 +87,11 @@ public record Undo(UndoRequest request) implements Command {
         return Cost.ofState(
                 Put.OVERHEAD_BYTES * extent.oldKeys() + extent.oldBytes(),
                 RESTORED_KEY_HEAP_BYTES * extent.oldKeys() + 2 * extent.oldKeyBytes());
+    }
+
+    @Override
+    public UndoResponse emptyResponse() {
+        return UndoResponse.getDefaultInstance();
     }
 
     @Override

@@ -32,7 +32,6 @@ import io.actd.requests.Call;
 import io.actd.requests.CallListener;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcMethod;
-import io.actd.statemachine.operation.Operation.AuditKind;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.stub.ClientCalls;

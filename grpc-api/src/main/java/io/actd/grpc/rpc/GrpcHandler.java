@@ -1,5 +1,8 @@
 package io.actd.grpc.rpc;
 
+import java.util.stream.Stream;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.Message;
@@ -53,17 +56,8 @@ import org.apache.pekko.util.ByteString;
 public final class GrpcHandler {
     private static final String REFLECTION = "grpc.reflection.v1alpha.ServerReflection";
 
-    private static final List<ServiceDescription> SERVICES = List.of(
-            KV.description,
-            Watch.description,
-            Lease.description,
-            Cluster.description,
-            Maintenance.description,
-            Auth.description,
-            Lock.description,
-            Election.description,
-            Extension.description,
-            Health.description);
+    /** A service for reflection. */
+    private record Service(String name, FileDescriptor descriptor) implements ServiceDescription {}
 
     /** A request names one service, symbol or file. The generated handlers limit nothing themselves. */
     private static final int MAX_GENERATED_REQUEST_BYTES = 4 << 10;
@@ -102,10 +96,19 @@ public final class GrpcHandler {
 
         this.readers = new FrameReader.Context(processor, inflater, BodyReader.timeout(processor));
         this.marshalling = new Marshalling(materializer);
-        this.reflection = Suppliers.memoize(() -> ServerReflection.create(SERVICES, materializer.system()));
-        for (var service : SERVICES) {
-            service.descriptor().getServices().forEach(each -> each.getMethods().forEach(processor::counters));
-        }
+        var services = Stream.concat(
+                        methods.all().stream().map(method -> method.descriptor().getService()),
+                        Health.description.descriptor().getServices().stream())
+                .distinct()
+                .toList();
+        this.reflection = Suppliers.memoize(() -> ServerReflection.create(describe(services), materializer.system()));
+        services.forEach(service -> service.getMethods().forEach(processor::counters));
+    }
+
+    private static List<ServiceDescription> describe(List<ServiceDescriptor> services) {
+        return services.stream()
+                .<ServiceDescription>map(service -> new Service(service.getFullName(), service.getFile()))
+                .toList();
     }
 
     /** Returns whether the path names a method, whatever the content type says. */

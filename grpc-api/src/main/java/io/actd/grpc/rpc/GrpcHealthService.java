@@ -81,7 +81,7 @@ record GrpcHealthService(RequestProcessor processor, Caller caller, BooleanSuppl
 
         @Override
         public Policy policy() {
-            return Policy.read(Priority.STATUS, null, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+            return Policy.read(Priority.STATUS, Kind.CONTROL, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
         }
 
         @Override

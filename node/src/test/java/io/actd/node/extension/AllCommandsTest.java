@@ -1,10 +1,17 @@
 package io.actd.node.extension;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Test;
+import java.util.TreeMap;
+import java.util.Optional;
+import com.google.protobuf.Message;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.actd.protocol.option.Options;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.actd.extensions.requestid.ResultCodec;
 import io.actd.node.flag.FlagValues;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -49,15 +56,50 @@ class AllCommandsTest {
 
     @ParameterizedTest
     @MethodSource("commands")
+    void commandThatEtcdLacks_namesItsFeature(FieldDescriptor field) {
+        assertEquals(
+                field.getNumber() >= 200 && field.getNumber() < 300,
+                field.getOptions().hasExtension(Options.feature),
+                "the option feature of " + field.getName());
+    }
+
+    /** Clients decide by the option whether they send a request ID, and members by the policy whether it counts. */
+    @ParameterizedTest
+    @MethodSource("commands")
     void deduplicatedCommand_hasAResponseThatCanBeKept(FieldDescriptor field) {
-        if (decode(field).policy().idempotence() != Idempotence.DEDUPLICATED) return;
-        var method = FlagValues.defaultMethods().all().stream()
-                .map(RpcMethod::descriptor)
+        var command = decode(field);
+        var response = methods()
                 .filter(each -> each.getInputType().equals(field.getMessageType()))
-                .findAny()
-                .orElseThrow();
-        assertTrue(
-                ResultCodec.canKeep(method.getOutputType()),
-                "append " + method.getOutputType().getName() + " to ResultCodec.RESPONSES");
+                .map(MethodDescriptor::getOutputType)
+                .filter(type -> type.getOptions().hasExtension(Options.resultNumber))
+                .findAny();
+        assertEquals(
+                command.policy().idempotence() == Idempotence.DEDUPLICATED,
+                response.isPresent(),
+                "the option result_number of the response to " + field.getName());
+        assertEquals(
+                response,
+                Optional.ofNullable(command.emptyResponse()).map(Message::getDescriptorForType),
+                "emptyResponse of " + field.getName());
+    }
+
+    /** The numbers are stored, and 126 and 127 have other meanings there. */
+    @Test
+    void resultNumbers_areUniqueAndKeepTheirMeaning() {
+        var byNumber = new TreeMap<Integer, String>();
+        methods()
+                .map(MethodDescriptor::getOutputType)
+                .filter(type -> type.getOptions().hasExtension(Options.resultNumber))
+                .forEach(type -> assertNull(
+                        byNumber.put(type.getOptions().getExtension(Options.resultNumber), type.getName()),
+                        "the number of " + type.getName() + " is taken"));
+        assertEquals(
+                "{0=PutResponse, 1=DeleteRangeResponse, 2=TxnResponse, 3=LeaseGrantResponse, 4=LeaseRevokeResponse, 5=UndoResponse}",
+                byNumber.headMap(6).toString());
+        assertTrue(byNumber.lastKey() < 126);
+    }
+
+    private static Stream<MethodDescriptor> methods() {
+        return FlagValues.defaultMethods().all().stream().map(RpcMethod::descriptor);
     }
 }

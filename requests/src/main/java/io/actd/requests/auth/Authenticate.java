@@ -32,7 +32,7 @@ public record Authenticate(AuthenticateRequest request, int attempt) implements 
 
     @Override
     public Policy policy() {
-        return Policy.write(Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, BlockedBy.NONE, Idempotence.NONE)
+        return Policy.write(Priority.ADMIN, Kind.LOGIN, Feature.ETCD, BlockedBy.NONE, Idempotence.NONE)
                 .with(Consistency.LINEARIZABLE);
     }
 

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 public interface ClusterChange extends Procedure, RootOperation {
     @Override
     default Policy policy() {
-        return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+        return Policy.write(Priority.ADMIN, Kind.MAINTENANCE, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
     /**
@@ -115,7 +115,7 @@ public interface ClusterChange extends Procedure, RootOperation {
         @Override
         public Policy policy() {
             return Policy.write(
-                            Priority.ADMIN, AuditKind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT)
+                            Priority.ADMIN, Kind.MAINTENANCE, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT)
                     .with(Consistency.LEADER);
         }
 

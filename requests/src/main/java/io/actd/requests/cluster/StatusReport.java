@@ -23,7 +23,7 @@ public record StatusReport(StatusRequest request, boolean asksForRequestIds) imp
     @Override
     public Policy policy() {
         var feature = asksForRequestIds ? Feature.EXTENSIONS : Feature.ETCD;
-        return Policy.read(Priority.STATUS, AuditKind.ADMIN, feature, Consistency.SERIALIZABLE, ServedBy.ALL);
+        return Policy.read(Priority.STATUS, Kind.DISCOVERY, feature, Consistency.SERIALIZABLE, ServedBy.ALL);
     }
 
     @Override

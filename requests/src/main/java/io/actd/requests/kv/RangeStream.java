@@ -26,7 +26,7 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
     public Policy policy() {
         return Policy.read(
                 Priority.BULK,
-                AuditKind.READ,
+                Kind.READ,
                 Feature.ETCD,
                 Consistency.of(request.getSerializable()),
                 ServedBy.VOTERS);

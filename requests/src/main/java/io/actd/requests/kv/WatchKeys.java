@@ -33,8 +33,8 @@ public record WatchKeys(WatchRequest request) implements StreamOperation, Simple
 
     @Override
     public Policy policy() {
-        var audit = request.hasCreateRequest() ? AuditKind.WATCH : null;
-        return Policy.read(Priority.NORMAL, audit, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+        var kind = request.hasCreateRequest() ? Kind.WATCH : Kind.CONTROL;
+        return Policy.read(Priority.NORMAL, kind, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
     }
 
     @Override

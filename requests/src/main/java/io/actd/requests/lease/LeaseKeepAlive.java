@@ -34,7 +34,7 @@ public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure
 
     @Override
     public Policy policy() {
-        return Policy.write(Priority.LEASE, AuditKind.LEASE, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT)
+        return Policy.write(Priority.LEASE, Kind.LEASE, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT)
                 .with(Consistency.LEADER);
     }
 

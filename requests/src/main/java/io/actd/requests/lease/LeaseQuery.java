@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 public interface LeaseQuery extends Procedure, UserOperation {
     @Override
     default Policy policy() {
-        return Policy.read(Priority.LEASE, AuditKind.LEASE, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+        return Policy.read(Priority.LEASE, Kind.LEASE, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
     }
 
     /** Spec L-16. This member lists the keys, so it first applies all that were attached before the call. */

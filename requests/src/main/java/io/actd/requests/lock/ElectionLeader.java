@@ -17,7 +17,7 @@ public record ElectionLeader(LeaderRequest request, boolean required) implements
 
     @Override
     public Policy policy() {
-        return Policy.read(Priority.LEASE, AuditKind.LOCK, Feature.ETCD, Consistency.LINEARIZABLE, ServedBy.VOTERS);
+        return Policy.read(Priority.LEASE, Kind.LOCK, Feature.ETCD, Consistency.LINEARIZABLE, ServedBy.VOTERS);
     }
 
     @Override

@@ -42,11 +42,11 @@ public interface QueueChange extends Procedure, SimpleOperation {
      */
     private static Policy putsKey(long lease) {
         var idempotence = lease == 0 ? Idempotence.NONE : Idempotence.IDEMPOTENT;
-        return Policy.write(Priority.LEASE, AuditKind.LOCK, Feature.ETCD, BlockedBy.ANY_ALARM, idempotence);
+        return Policy.write(Priority.LEASE, Kind.LOCK, Feature.ETCD, BlockedBy.ANY_ALARM, idempotence);
     }
 
     private static Policy deletesKey() {
-        return Policy.write(Priority.LEASE, AuditKind.LOCK, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.IDEMPOTENT);
+        return Policy.write(Priority.LEASE, Kind.LOCK, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.IDEMPOTENT);
     }
 
     /**

@@ -23,7 +23,7 @@ public record HealthRead(boolean serializable) implements Query, DelegatingOpera
 
     @Override
     public Policy policy() {
-        return Policy.read(Priority.STATUS, null, Feature.ETCD, Consistency.of(serializable), ServedBy.ALL);
+        return Policy.read(Priority.STATUS, Kind.CONTROL, Feature.ETCD, Consistency.of(serializable), ServedBy.ALL);
     }
 
     @Override

@@ -40,7 +40,7 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
 
     @Override
     public Policy policy() {
-        return Policy.read(Priority.BULK, AuditKind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+        return Policy.read(Priority.BULK, Kind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
     }
 
     @Override

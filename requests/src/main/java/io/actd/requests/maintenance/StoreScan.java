@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public interface StoreScan extends Procedure, RootOperation {
     @Override
     default Policy policy() {
-        return Policy.read(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+        return Policy.read(Priority.ADMIN, Kind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);
     }
 
     @Override
@@ -71,6 +71,11 @@ public interface StoreScan extends Procedure, RootOperation {
 
     /** Reclaims the space of deleted records without blocking other requests (spec MT-11). */
     record Defragment(DefragmentRequest request) implements StoreScan {
+        @Override
+        public Policy policy() {
+            return StoreScan.super.policy().with(Kind.MAINTENANCE);
+        }
+
         private static final Logger log = LoggerFactory.getLogger(Defragment.class);
         private static final Shared<AtomicBoolean> RUNNING = new Shared<>(processor -> new AtomicBoolean());
 

@@ -22,7 +22,9 @@ public record AlarmChange(AlarmRequest request) implements Command, RootOperatio
 
     @Override
     public Policy policy() {
-        return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+        // A raised alarm stops the clients, and may be the fence of a standby.
+        var kind = request.getAction() == AlarmRequest.AlarmAction.ACTIVATE ? Kind.ADMIN : Kind.MAINTENANCE;
+        return Policy.write(Priority.ADMIN, kind, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
     @Override

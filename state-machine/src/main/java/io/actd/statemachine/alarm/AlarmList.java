@@ -13,7 +13,7 @@ public record AlarmList(AlarmRequest request) implements Query, UserOperation {
 
     @Override
     public Policy policy() {
-        return Policy.read(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, Consistency.REPLICATED, ServedBy.VOTERS);
+        return Policy.read(Priority.ADMIN, Kind.MAINTENANCE, Feature.ETCD, Consistency.REPLICATED, ServedBy.VOTERS);
     }
 
     @Override

@@ -19,7 +19,7 @@ import io.actd.statemachine.operation.State;
 public interface AuthCommand extends Command, RootOperation {
     @Override
     default Policy policy() {
-        return Policy.write(Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+        return Policy.write(Priority.ADMIN, Kind.AUTH, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
     /** Assumes that the command adds a user, a role, a granted role or a permission. */

@@ -23,7 +23,7 @@ import java.util.List;
 public interface AuthQuery extends Query, RootOperation {
     @Override
     default Policy policy() {
-        return Policy.read(Priority.ADMIN, AuditKind.AUTH, Feature.ETCD, Consistency.REPLICATED, ServedBy.VOTERS);
+        return Policy.read(Priority.ADMIN, Kind.AUTH, Feature.ETCD, Consistency.REPLICATED, ServedBy.VOTERS);
     }
 
     /** There may be hundreds of thousands of users, roles or permissions to list. */
@@ -34,6 +34,11 @@ public interface AuthQuery extends Query, RootOperation {
 
     /** Tells anybody whether authentication is enabled. */
     record Status(AuthStatusRequest request) implements AuthQuery {
+        @Override
+        public Policy policy() {
+            return AuthQuery.super.policy().with(Kind.LOGIN);
+        }
+
         @Override
         public Cost cost(State state) {
             return Cost.LOOKUP;

@@ -15,7 +15,7 @@ public record MemberList(MemberListRequest request) implements Query, UserOperat
     public Policy policy() {
         return Policy.read(
                 Priority.ADMIN,
-                AuditKind.ADMIN,
+                Kind.DISCOVERY,
                 Feature.ETCD,
                 Consistency.of(!request.getLinearizable()),
                 ServedBy.VOTERS);

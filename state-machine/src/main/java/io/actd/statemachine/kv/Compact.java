@@ -14,7 +14,7 @@ public record Compact(CompactionRequest request) implements Command, RootOperati
 
     @Override
     public Policy policy() {
-        return Policy.write(Priority.ADMIN, AuditKind.WRITE, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.IDEMPOTENT);
+        return Policy.write(Priority.ADMIN, Kind.WRITE, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.IDEMPOTENT);
     }
 
     @Override

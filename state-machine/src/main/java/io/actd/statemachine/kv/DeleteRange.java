@@ -1,5 +1,6 @@
 package io.actd.statemachine.kv;
 
+import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -40,6 +41,11 @@ public record DeleteRange(DeleteRangeRequest request) implements Command {
         return delete.getRangeEnd().isEmpty()
                 ? 0
                 : state.store().index().indexedKeys(KeyRange.of(delete.getKey(), delete.getRangeEnd()), limit);
+    }
+
+    @Override
+    public DeleteRangeResponse emptyResponse() {
+        return DeleteRangeResponse.getDefaultInstance();
     }
 
     @Override

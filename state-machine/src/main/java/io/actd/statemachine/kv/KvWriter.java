@@ -18,7 +18,7 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseTable;
-import io.actd.statemachine.operation.Operation.AuditKind;
+import io.actd.statemachine.operation.Operation.Kind;
 import io.actd.statemachine.operation.Operation.BlockedBy;
 import io.actd.statemachine.operation.Operation.Cost;
 import io.actd.statemachine.operation.Operation.Idempotence;
@@ -60,7 +60,7 @@ final class KvWriter {
     /** The policy of all writes to keys. */
     static Policy policy(PutOptions options, BlockedBy alarms) {
         var feature = isSet(options) ? Feature.EXTENSIONS : Feature.ETCD;
-        return Policy.write(Priority.NORMAL, AuditKind.WRITE, feature, alarms, Idempotence.DEDUPLICATED);
+        return Policy.write(Priority.NORMAL, Kind.WRITE, feature, alarms, Idempotence.DEDUPLICATED);
     }
 
     /** Adds the cost of the implicit lease to that of the puts. */

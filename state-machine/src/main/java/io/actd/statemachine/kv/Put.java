@@ -75,6 +75,11 @@ public record Put(PutRequest request, PutOptions options) implements Command {
     }
 
     @Override
+    public PutResponse emptyResponse() {
+        return PutResponse.getDefaultInstance();
+    }
+
+    @Override
     public Effect evaluate(State state, Permissions caller) {
         var put = withFinalKey(state);
         var writes = KvChecks.check(

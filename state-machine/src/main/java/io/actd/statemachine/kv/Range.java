@@ -17,7 +17,7 @@ public record Range(RangeRequest request) implements Query {
     public Policy policy() {
         boolean local = request.getSerializable();
         var servedBy = local ? ServedBy.ALL : ServedBy.READERS;
-        return Policy.read(Priority.NORMAL, AuditKind.READ, Feature.ETCD, Consistency.of(local), servedBy);
+        return Policy.read(Priority.NORMAL, Kind.READ, Feature.ETCD, Consistency.of(local), servedBy);
     }
 
     @Override

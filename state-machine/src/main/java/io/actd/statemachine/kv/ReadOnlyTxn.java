@@ -29,7 +29,7 @@ public record ReadOnlyTxn(TxnRequest request) implements Query {
         var ops = Txn.bothBranches(request);
         boolean local = !Iterables.isEmpty(ops)
                 && Iterables.all(ops, op -> op.getRequestRange().getSerializable());
-        return Policy.read(Priority.NORMAL, AuditKind.READ, Feature.ETCD, Consistency.of(local), ServedBy.VOTERS);
+        return Policy.read(Priority.NORMAL, Kind.READ, Feature.ETCD, Consistency.of(local), ServedBy.VOTERS);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.actd.statemachine.kv;
 
+import io.actd.protocol.api.TxnResponse;
 import com.google.common.collect.Iterables;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
@@ -133,6 +134,11 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
             else if (op.hasRequestTxn()) sum += sum(op.getRequestTxn(), cost);
         }
         return sum;
+    }
+
+    @Override
+    public TxnResponse emptyResponse() {
+        return TxnResponse.getDefaultInstance();
     }
 
     @Override

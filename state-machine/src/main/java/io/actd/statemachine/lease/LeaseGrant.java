@@ -34,12 +34,17 @@ public record LeaseGrant(LeaseGrantRequest request, long requestId) implements C
     @Override
     public Policy policy() {
         return Policy.write(
-                Priority.LEASE, AuditKind.LEASE, Feature.ETCD, BlockedBy.ANY_ALARM, Idempotence.DEDUPLICATED);
+                Priority.LEASE, Kind.LEASE, Feature.ETCD, BlockedBy.ANY_ALARM, Idempotence.DEDUPLICATED);
     }
 
     @Override
     public Cost cost(State state) {
         return COST;
+    }
+
+    @Override
+    public LeaseGrantResponse emptyResponse() {
+        return LeaseGrantResponse.getDefaultInstance();
     }
 
     @Override

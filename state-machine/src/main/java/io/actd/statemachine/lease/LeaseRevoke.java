@@ -27,7 +27,7 @@ public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) imple
 
     @Override
     public Policy policy() {
-        return Policy.write(Priority.LEASE, AuditKind.LEASE, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.DEDUPLICATED);
+        return Policy.write(Priority.LEASE, Kind.LEASE, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.DEDUPLICATED);
     }
 
     @Override
@@ -38,6 +38,11 @@ public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) imple
     @Override
     public Cost cost(State state) {
         return LeaseTable.of(state).hasManyKeys(request.getID()) ? Cost.PAGE : Cost.LOOKUP;
+    }
+
+    @Override
+    public LeaseRevokeResponse emptyResponse() {
+        return LeaseRevokeResponse.getDefaultInstance();
     }
 
     @Override

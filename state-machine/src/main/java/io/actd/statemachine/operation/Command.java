@@ -1,5 +1,7 @@
 package io.actd.statemachine.operation;
 
+import org.jspecify.annotations.Nullable;
+import com.google.protobuf.Message;
 import io.actd.protocol.api.InternalRaftRequest;
 import java.util.function.LongSupplier;
 
@@ -61,6 +63,14 @@ public interface Command extends Operation {
      * @throws io.actd.protocol.RequestException if it would
      */
     default void requireBoundedWork(State state) {}
+
+    /**
+     * Returns the default instance of the response, from which that of a retry is rebuilt. A command whose policy is
+     * {@code DEDUPLICATED} must have one, and its message must have the option {@code result_number}.
+     */
+    default @Nullable Message emptyResponse() {
+        return null;
+    }
 
     /** Writes the command into a log entry. By default, it sets the field that has the type of the request. */
     default void encode(InternalRaftRequest.Builder entry) {

@@ -9,7 +9,7 @@ import io.actd.protocol.Feature;
 public interface InternalCommand extends Command, SimpleOperation {
     @Override
     default Policy policy() {
-        return Policy.write(Priority.ADMIN, AuditKind.ADMIN, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+        return Policy.write(Priority.ADMIN, Kind.ADMIN, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
     /** In etcd's logs, these commands name no user. */

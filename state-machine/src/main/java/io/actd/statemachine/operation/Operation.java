@@ -18,7 +18,7 @@ public interface Operation {
     /** Returns the request as the client sent it. */
     Message request();
 
-    /** Returns how the request is admitted and audited. Must accept an invalid request too. */
+    /** Returns how the request is classified and admitted. Must accept an invalid request too. */
     Policy policy();
 
     /**
@@ -52,12 +52,11 @@ public interface Operation {
     /**
      * The properties that follow from the request alone.
      *
-     * @param audit null if the request is never audited
      * @param feature what all members must support; until then the request fails with {@code not capable}
      */
     record Policy(
             Priority priority,
-            @Nullable AuditKind audit,
+            Kind kind,
             Feature feature,
             BlockedBy blockedBy,
             Idempotence idempotence,
@@ -66,11 +65,11 @@ public interface Operation {
         /** Returns the policy of a request that changes nothing, so that no alarm blocks it. */
         public static Policy read(
                 Priority priority,
-                @Nullable AuditKind audit,
+                Kind kind,
                 Feature feature,
                 Consistency consistency,
                 ServedBy servedBy) {
-            return new Policy(priority, audit, feature, BlockedBy.NONE, Idempotence.READ_ONLY, consistency, servedBy);
+            return new Policy(priority, kind, feature, BlockedBy.NONE, Idempotence.READ_ONLY, consistency, servedBy);
         }
 
         /**
@@ -78,14 +77,19 @@ public interface Operation {
          * index.
          */
         public static Policy write(
-                Priority priority, AuditKind audit, Feature feature, BlockedBy blockedBy, Idempotence idempotence) {
+                Priority priority, Kind kind, Feature feature, BlockedBy blockedBy, Idempotence idempotence) {
             return new Policy(
-                    priority, audit, feature, blockedBy, idempotence, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+                    priority, kind, feature, blockedBy, idempotence, Consistency.SERIALIZABLE, ServedBy.VOTERS);
+        }
+
+        /** Returns a copy of this kind. */
+        public Policy with(Kind other) {
+            return new Policy(priority, other, feature, blockedBy, idempotence, consistency, servedBy);
         }
 
         /** Returns a copy with this consistency. */
         public Policy with(Consistency other) {
-            return new Policy(priority, audit, feature, blockedBy, idempotence, other, servedBy);
+            return new Policy(priority, kind, feature, blockedBy, idempotence, other, servedBy);
         }
     }
 
@@ -108,15 +112,39 @@ public interface Operation {
         }
     }
 
-    /** The categories of the audit log. Its flag uses these names in lower case. */
-    enum AuditKind {
+    /** What a request is about. The audit log, the failover and a standby decide by it how they treat the request. */
+    enum Kind {
+        /** Reads keys, or a report about them. */
         READ,
+        /** Changes keys or their history. */
         WRITE,
+        /** Creates a watch. */
         WATCH,
+        /** Grants, renews, revokes or reads leases. */
         LEASE,
+        /** Takes part in a lock or an election, or observes one. */
         LOCK,
+        /** Issues or ends a token, or asks whether one is needed. */
+        LOGIN,
+        /** Reads or changes users and roles. */
         AUTH,
-        ADMIN
+        /** Reads the log for a continuous backup. */
+        BACKUP,
+        /** Carries no data: a health check, or a message that only steers an open stream. */
+        CONTROL,
+        /** Lists the members, or reports the status of one. */
+        DISCOVERY,
+        /** Concerns only the members of this cluster, and none of its data. */
+        MAINTENANCE,
+        /** Changes which cluster serves the clients, and so must work in every state. */
+        TAKEOVER,
+        /** Any other request of an operator, or of a member itself. */
+        ADMIN;
+
+        /** Returns whether an operator inspects or repairs the cluster with it. */
+        public boolean isOperatorRequest() {
+            return this == DISCOVERY || this == MAINTENANCE || this == TAKEOVER || this == ADMIN;
+        }
     }
 
     /** The alarms during which a request fails (spec MT-7, MT-8). */
