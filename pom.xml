@@ -34,6 +34,7 @@
     <module>extensions</module>
     <module>node</module>
     <module>cli</module>
+    <module>extensions/tests</module>
     <module>clients/bom</module>
     <module>clients/java</module>
     <module>clients/junit5</module>
@@ -213,7 +214,7 @@
       </dependency>
       <dependency>
         <groupId>io.actd</groupId>
-        <artifactId>actd-extensions</artifactId>
+        <artifactId>actd-extensions-tests</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -575,6 +576,19 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- A feature keeps its other files beside its sources. The module protocol has its messages. -->
+      <resource>
+        <directory>src/main/java</directory>
+        <excludes>
+          <exclude>**/*.java</exclude>
+          <exclude>**/*.proto</exclude>
+        </excludes>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -917,9 +931,6 @@
       </properties>
       <build>
         <resources>
-          <resource>
-            <directory>src/main/resources</directory>
-          </resource>
           <resource>
             <targetPath>META-INF</targetPath>
             <directory>${maven.multiModuleProjectDirectory}</directory>

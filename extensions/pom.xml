@@ -74,63 +74,41 @@
       <version>8.0.4</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- Only the packages named tool, restore and files use these. The module cli has them at run time. -->
     <dependency>
-      <groupId>io.actd</groupId>
-      <artifactId>actd-testkit</artifactId>
-      <scope>test</scope>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.actd</groupId>
-      <artifactId>actd-persistence</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+      <version>${java.diff.utils.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.actd</groupId>
-      <artifactId>actd-state-machine</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+      <version>1.22.0</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.actd</groupId>
-      <artifactId>actd-actors</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <version>${aws.sdk.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
-      <groupId>io.actd</groupId>
-      <artifactId>actd-grpc-api</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache5-client</artifactId>
+      <version>${aws.sdk.version}</version>
+      <optional>true</optional>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>fixtures</id>
-            <phase>package</phase>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -174,12 +174,6 @@
     </dependency>
     <dependency>
       <groupId>io.actd</groupId>
-      <artifactId>actd-extensions</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.actd</groupId>
       <artifactId>actd-persistence</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -54,7 +54,7 @@
     </dependency>
     <dependency>
       <groupId>io.actd</groupId>
-      <artifactId>actd-extensions</artifactId>
+      <artifactId>actd-extensions-tests</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

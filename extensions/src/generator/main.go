@@ -28,7 +28,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 )
 
-const output = "../main/resources/io/actd/extensions/inspection/kubernetes/definitions.binpb.gz"
+const output = "../main/java/io/actd/extensions/inspection/kubernetes/definitions.binpb.gz"
 
 var modules = []string{"k8s.io/api", "k8s.io/apimachinery", "k8s.io/apiextensions-apiserver", "k8s.io/kube-aggregator"}
 

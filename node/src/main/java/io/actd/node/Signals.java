@@ -1,6 +1,6 @@
 package io.actd.node;
 
-import io.actd.extensions.TerminalText;
+import io.actd.extensions.api.TerminalText;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;

@@ -2,19 +2,51 @@ package io.actd.cli.actdctl;
 
 import static picocli.CommandLine.ScopeType.INHERIT;
 
-import io.actd.cli.common.CommandException;
-import io.actd.cli.common.CommandGroup;
-import io.actd.cli.common.CommandParser;
-import io.actd.cli.common.CommandRunner;
-import io.actd.cli.common.CompletionCommand;
-import io.actd.cli.common.HelpCommand;
-import io.actd.cli.common.ManCommand;
-import io.actd.cli.common.VersionCommand;
-import io.actd.extensions.Url;
+import io.actd.extensions.timetravel.tool.ChangesCommand;
+import io.actd.cli.actdctl.lease.LockCommand;
+import io.actd.cli.actdctl.cluster.MoveLeaderCommand;
+import io.actd.cli.actdctl.cluster.DefragCommand;
+import io.actd.cli.actdctl.kv.PutCommand;
+import io.actd.cli.actdctl.kv.TxnCommand;
+import io.actd.cli.actdctl.cluster.EndpointCommands;
+import io.actd.extensions.timetravel.tool.UndoCommand;
+import io.actd.cli.actdctl.cluster.MemberCommands;
+import io.actd.cli.actdctl.kv.CompactionCommand;
+import io.actd.extensions.backup.tool.BackupCommands;
+import io.actd.extensions.registry.tool.ServiceCommands;
+import io.actd.extensions.quota.tool.UsageCommand;
+import io.actd.extensions.managed.tool.ClusterCommands;
+import io.actd.cli.actdctl.kv.DelCommand;
+import io.actd.cli.actdctl.auth.UserCommands;
+import io.actd.cli.actdctl.lease.ElectCommand;
+import io.actd.cli.actdctl.cluster.AlarmCommands;
+import io.actd.extensions.timetravel.tool.DiffCommand;
+import io.actd.cli.actdctl.kv.WatchCommand;
+import io.actd.cli.actdctl.auth.AuthCommands;
+import io.actd.extensions.timeline.tool.TopCommand;
+import io.actd.extensions.api.tool.RawArguments;
+import io.actd.extensions.timetravel.tool.HistoryCommand;
+import io.actd.extensions.api.tool.GlobalFlags;
+import io.actd.extensions.standby.tool.StandbyCommands;
+import io.actd.cli.actdctl.kv.GetCommand;
+import io.actd.cli.actdctl.cluster.SnapshotCommands;
+import io.actd.extensions.doctor.tool.DoctorCommand;
+import io.actd.extensions.quota.tool.QuotaCommands;
+import io.actd.cli.actdctl.lease.LeaseCommands;
+import io.actd.cli.actdctl.auth.RoleCommands;
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.CommandParser;
+import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.api.tool.CompletionCommand;
+import io.actd.extensions.api.tool.HelpCommand;
+import io.actd.extensions.api.tool.ManCommand;
+import io.actd.extensions.api.tool.VersionCommand;
+import io.actd.extensions.api.Url;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import io.actd.node.config.SrvRecords;
-import io.actd.node.flag.ConfigException;
+import io.actd.extensions.api.ConfigException;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -37,7 +69,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The {@code actdctl} entry point and its global flags (spec ctl.md §1.1). */
+/** The {@code actdctl} entry point and the list of its commands (spec ctl.md §1.1). */
 @Command(
         name = "actdctl",
         description = {
@@ -46,7 +78,7 @@ import picocli.CommandLine.Option;
             "\"actdctl options\" lists the global flags, such as --endpoints. They can also be set as ETCDCTL_FLAG."
         },
         versionProvider = VersionCommand.class)
-public final class Actdctl extends CommandGroup {
+public final class Actdctl extends GlobalFlags {
     /**
      * Only the command that the arguments name is registered, because reflecting over all of them would slow down
      * startup.
@@ -97,98 +129,6 @@ public final class Actdctl extends CommandGroup {
         COMMANDS.put("man", ManCommand.class);
     }
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            scope = INHERIT,
-            description = "shows this help")
-    boolean help;
-
-    @Option(names = "--version", versionHelp = true, description = "prints the version")
-    boolean version;
-
-    @Option(names = "--endpoints", split = ",", description = "server endpoints (default 127.0.0.1:2379)")
-    List<String> endpoints = List.of("127.0.0.1:2379");
-
-    @Option(
-            names = {"-w", "--write-out"},
-            description = "output format: fields, json, protobuf, simple or table (default simple)")
-    String writeOut = "simple";
-
-    @Option(names = "--hex", description = "prints bytes and IDs in hexadecimal")
-    boolean hex;
-
-    @Option(names = "--dial-timeout", description = "timeout for connecting (default 2s)")
-    String dialTimeout = "2s";
-
-    @Option(names = "--command-timeout", description = "timeout for short-running commands (default 5s)")
-    @Nullable
-    String commandTimeout;
-
-    @Option(names = "--cacert", description = "CA bundle for verifying servers")
-    @Nullable
-    String cacert;
-
-    @Option(names = "--cert", description = "client certificate file")
-    @Nullable
-    String cert;
-
-    @Option(names = "--key", description = "private key of the client certificate")
-    @Nullable
-    String key;
-
-    @Option(names = "--insecure-skip-tls-verify", description = "skips verification of server certificates")
-    boolean skipVerify;
-
-    @Option(
-            names = "--insecure-transport",
-            fallbackValue = "true",
-            description = "uses plaintext for endpoints without a scheme (default true)")
-    boolean insecureTransport = true;
-
-    @Option(names = "--user", description = "NAME[:PASSWORD]; prompts for a missing password")
-    String user = "";
-
-    @Option(names = "--password", description = "password, unless given in --user")
-    String password = "";
-
-    @Option(names = "--auth-jwt-token", description = "JWT to use instead of a user and password")
-    String jwtToken = "";
-
-    @Option(
-            names = {"-d", "--discovery-srv"},
-            description = "domain whose SRV records list the endpoints")
-    String discoverySrv = "";
-
-    @Option(names = "--discovery-srv-name", description = "suffix of the SRV service name")
-    String discoverySrvName = "";
-
-    private @Nullable FlagVariables variables;
-
-    final PasswordPrompt passwords = new PasswordPrompt();
-
-    OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
-
-    @Option(names = "--debug", description = "accepted for compatibility with etcdctl; has no effect")
-    boolean debug;
-
-    /** Accepted for compatibility with etcdctl; has no effect. */
-    @Option(names = "--insecure-discovery")
-    boolean insecureDiscovery;
-
-    // These are accepted for compatibility with etcdctl, and have no effect.
-    @Option(names = "--keepalive-time")
-    String keepAliveTime = "";
-
-    @Option(names = "--keepalive-timeout")
-    String keepAliveTimeout = "";
-
-    @Option(names = "--max-request-bytes")
-    long maxRequestBytes;
-
-    @Option(names = "--max-recv-bytes")
-    long maxReceiveBytes;
-
     /** Runs one command and exits with etcdctl's exit status (spec ctl.md §1.2). */
     public static void main(String[] args) {
         int code = new Actdctl().execute(RawArguments.recover(System.getenv()), RawArguments.recover(args));
@@ -205,7 +145,7 @@ public final class Actdctl extends CommandGroup {
         for (var name : commandsFor(typed.orElse("help"))) {
             line.addSubcommand(name, Objects.requireNonNull(COMMANDS.get(name)));
         }
-        variables = new FlagVariables(line.getCommandSpec(), environment);
+        var variables = readVariables(line.getCommandSpec(), environment);
         var all = new ArrayList<>(variables.arguments());
         all.addAll(List.of(args));
         return flushOutput(CommandRunner.run(line, COMMANDS.keySet(), variables::explain, all.toArray(String[]::new)));
@@ -217,10 +157,6 @@ public final class Actdctl extends CommandGroup {
                 .filter(name -> name.equals(word) || !NOT_ABBREVIATED.contains(name))
                 .toList();
         return named.size() == 1 && NEED_ALL_COMMANDS.contains(named.getFirst()) ? COMMANDS.keySet() : named;
-    }
-
-    FlagVariables variables() {
-        return Objects.requireNonNull(variables);
     }
 
     /** Lets every command accept the flags of this class. Only {@code actdctl options} lists them. */
@@ -245,77 +181,13 @@ public final class Actdctl extends CommandGroup {
         return code;
     }
 
-    Duration timeout() {
-        return timeoutOr(Duration.ofSeconds(5));
-    }
 
-    /** Returns the timeout of a request that visits all keys or records, of which a store may have many millions. */
-    Duration scanTimeout() {
-        return timeoutOr(Duration.ofMinutes(5));
-    }
-
-    /** Returns the value of {@code --command-timeout}, or the default of a command if it is not set. */
-    Duration timeoutOr(Duration unset) {
-        return commandTimeout == null ? unset : GoText.duration("command-timeout", commandTimeout);
-    }
-
-    /** Fails if a file is missing, even if the endpoints need no certificates. */
-    private TlsOptions tls() {
-        if ((cert == null) != (key == null)) {
-            throw CommandException.badArguments("KeyFile and CertFile must both be present[key: "
-                    + (key == null ? "" : key) + ", cert: " + (cert == null ? "" : cert) + "]");
-        }
-        return new TlsOptions(file("cacert", cacert), file("cert", cert), file("key", key), skipVerify);
-    }
-
-    private static @Nullable Path file(String flag, @Nullable String name) {
-        if (name == null) return null;
-        if (name.isEmpty()) throw CommandException.badArguments("empty string is passed to --" + flag + " option");
-        if (Files.exists(Path.of(name))) return Path.of(name);
-        throw CommandException.badArguments("open " + name + ": no such file or directory");
-    }
-
-    RpcClient.Settings settings() {
-        var name = user;
-        var secret = password;
-        int colon = user.indexOf(':');
-        if (password.isEmpty() && colon >= 0) {
-            name = user.substring(0, colon);
-            secret = user.substring(colon + 1);
-        } else if (password.isEmpty() && !user.isEmpty() && jwtToken.isEmpty()) {
-            password = passwords.read("Password: "); // a command may connect several times
-            secret = password;
-        }
-        return new RpcClient.Settings(
-                urls(), tls(), GoText.duration("dial-timeout", dialTimeout), timeout(), name, secret, jwtToken);
-    }
-
-    /** Settings that never authenticate, and wait for at most the dial timeout without reconnecting. */
-    RpcClient.Settings probeSettings() {
-        return new RpcClient.Settings(
-                urls(), tls(), Duration.ZERO, GoText.duration("dial-timeout", dialTimeout), "", "", "");
-    }
-
-    /** The endpoints as the user wrote them, or as the SRV records list them. */
-    List<String> endpoints() {
-        if (discoverySrv.isEmpty()) return endpoints;
+    @Override
+    protected List<String> discoverEndpoints(String name, String domain) {
         try {
-            return Url.texts(SrvRecords.serviceUrls("etcd-client", discoverySrvName, discoverySrv));
+            return Url.texts(SrvRecords.serviceUrls("etcd-client", name, domain));
         } catch (ConfigException e) {
-            throw CommandException.badArguments("no endpoints found in the SRV records of " + discoverySrv);
-        }
-    }
-
-    List<URI> urls() {
-        return endpoints().stream().map(String::strip).map(this::url).toList();
-    }
-
-    URI url(String endpoint) {
-        try {
-            boolean plain = insecureTransport && cacert == null && cert == null && !skipVerify;
-            return RpcClient.endpoint(endpoint, plain);
-        } catch (IllegalArgumentException e) {
-            throw CommandException.badArguments(String.valueOf(e.getMessage()));
+            throw CommandException.badArguments("no endpoints found in the SRV records of " + domain);
         }
     }
 }

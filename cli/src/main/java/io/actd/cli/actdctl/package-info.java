@@ -1,7 +1,7 @@
 /**
  * {@code actdctl}: commands for running servers, with the arguments, outputs and exit codes of {@code etcdctl} 3.7
  * (spec ctl.md). {@link io.actd.cli.actdctl.Actdctl} lists the commands; each is a
- * {@link io.actd.cli.actdctl.ClientCommand}.
+ * {@link io.actd.extensions.api.tool.ClientCommand}.
  */
 @NullMarked
 package io.actd.cli.actdctl;

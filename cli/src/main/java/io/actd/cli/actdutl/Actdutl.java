@@ -1,12 +1,13 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.CommandException;
-import io.actd.cli.common.CommandGroup;
-import io.actd.cli.common.CommandRunner;
-import io.actd.cli.common.CompletionCommand;
-import io.actd.cli.common.HelpCommand;
-import io.actd.cli.common.ManCommand;
-import io.actd.cli.common.VersionCommand;
+import io.actd.extensions.backup.tool.OfflineBackupCommands;
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.api.tool.CompletionCommand;
+import io.actd.extensions.api.tool.HelpCommand;
+import io.actd.extensions.api.tool.ManCommand;
+import io.actd.extensions.api.tool.VersionCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,18 +51,6 @@ public final class Actdutl extends CommandGroup {
 
     @Option(names = "--version", versionHelp = true, description = "prints the version")
     boolean version;
-
-    static String selectFormat(String format, String simple, String json, String fields, String table) {
-        return switch (format) {
-            case "simple" -> simple + "\n";
-            case "json" -> json + "\n";
-            case "fields" -> fields;
-            case "table" -> table;
-            case "protobuf" ->
-                throw new CommandException(CommandException.BAD_VALUE, "protobuf not supported as output format");
-            default -> throw new CommandException(CommandException.BAD_VALUE, "unsupported output format");
-        };
-    }
 
     /** Runs one command and exits with etcdutl's exit status (spec ctl.md §1.2). */
     public static void main(String[] args) {

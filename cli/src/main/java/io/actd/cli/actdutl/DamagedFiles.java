@@ -1,5 +1,6 @@
 package io.actd.cli.actdutl;
 
+import io.actd.extensions.api.restore.DataDirBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import com.google.common.collect.TreeRangeMap;
 import com.google.common.collect.TreeRangeSet;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.actd.cli.common.ProgressBar;
+import io.actd.extensions.api.tool.ProgressBar;
 import io.actd.persistence.wal.Crc32c;
 import io.actd.persistence.wal.RecordFrame;
 import io.actd.persistence.wal.WalMetadata;

@@ -1,6 +1,6 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.LocalCommand;
+import io.actd.extensions.api.tool.LocalCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

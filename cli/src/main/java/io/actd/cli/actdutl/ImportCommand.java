@@ -1,7 +1,7 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.LocalCommand;
-import io.actd.cli.common.Table;
+import io.actd.extensions.api.tool.LocalCommand;
+import io.actd.extensions.api.tool.Table;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import java.io.IOException;

@@ -1,6 +1,8 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.CommandException;
+import io.actd.extensions.api.restore.DataDirBuilder;
+import io.actd.extensions.api.restore.StoreFile;
+import io.actd.extensions.api.tool.CommandException;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.wal.WalRecovery;
 import io.actd.protocol.api.Member;

@@ -1,6 +1,6 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.LocalCommand;
+import io.actd.extensions.api.tool.LocalCommand;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.ByteSizes;
 import java.nio.file.Path;

@@ -1,8 +1,10 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.CommandException;
-import io.actd.cli.common.CommandGroup;
-import io.actd.cli.common.LocalCommand;
+import io.actd.extensions.api.restore.Restorer;
+import io.actd.extensions.api.restore.NewMemberOptions;
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.LocalCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

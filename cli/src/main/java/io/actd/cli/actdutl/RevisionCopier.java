@@ -1,11 +1,11 @@
 package io.actd.cli.actdutl;
 
-import static io.actd.cli.actdutl.DataDirBuilder.ENVIRONMENT;
+import static io.actd.extensions.api.restore.DataDirBuilder.ENVIRONMENT;
 
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
-import io.actd.cli.common.CommandException;
-import io.actd.cli.common.ProgressBar;
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.ProgressBar;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.DamagedRecordException;

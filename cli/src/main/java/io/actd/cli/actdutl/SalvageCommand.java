@@ -1,9 +1,11 @@
 package io.actd.cli.actdutl;
 
+import io.actd.extensions.api.restore.DataDirBuilder;
+import io.actd.extensions.api.restore.InitialMembers;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
-import io.actd.cli.common.CommandException;
-import io.actd.cli.common.LocalCommand;
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.LocalCommand;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.api.Member;
 import java.io.IOException;

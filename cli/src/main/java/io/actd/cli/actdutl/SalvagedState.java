@@ -1,10 +1,11 @@
 package io.actd.cli.actdutl;
 
-import static io.actd.cli.actdutl.DataDirBuilder.ENVIRONMENT;
+import static io.actd.extensions.api.restore.DataDirBuilder.ENVIRONMENT;
 
+import io.actd.extensions.api.restore.OfflineState;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.actd.cli.common.ProgressBar;
+import io.actd.extensions.api.tool.ProgressBar;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.mvcc.index.KeyRange;
@@ -47,7 +48,7 @@ final class SalvagedState {
     SalvagedState(StoreBuilder store, RevisionCopier revisions) {
         store.finish(); // writes the applied index
         this.backend = new BufferedBackend(store.flush(), ENVIRONMENT.failpoints());
-        this.machine = LogReplayer.open(backend);
+        this.machine = OfflineState.open(backend);
         this.state = machine.view();
         this.revisions = revisions;
         this.diverged = revisions.unnamedRevision() > 0;
@@ -165,7 +166,7 @@ final class SalvagedState {
      */
     void finish(long term, Salvager.Report report) throws IOException {
         applyNoOp(Math.max(1, Math.max(term, state.appliedTerm())));
-        LogReplayer.flush(machine);
+        OfflineState.flush(machine);
         var store = state.store();
         var leases = LeaseTable.of(state.current());
         try (var records = backend.stored().scan(Bucket.KEY, new byte[0], null);
@@ -190,11 +191,11 @@ final class SalvagedState {
                 flushIfFull();
             }
         }
-        LogReplayer.flush(machine);
+        OfflineState.flush(machine);
         uncertain.forEach(report::onUncertain);
     }
 
     private void flushIfFull() {
-        if (backend.bufferedBytes() > LogReplayer.FLUSH_BYTES) LogReplayer.flush(machine);
+        if (backend.bufferedBytes() > OfflineState.FLUSH_BYTES) OfflineState.flush(machine);
     }
 }

@@ -1,8 +1,10 @@
 package io.actd.cli.actdutl;
 
+import io.actd.extensions.api.restore.StoreFile;
+import io.actd.extensions.api.tool.LocalCommand;
 import com.google.common.hash.Hashing;
-import io.actd.cli.common.ProgressBar;
-import io.actd.cli.common.Table;
+import io.actd.extensions.api.tool.ProgressBar;
+import io.actd.extensions.api.tool.Table;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.protocol.ByteSizes;
@@ -51,7 +53,7 @@ record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String
     String text(String format) {
         var hex = Long.toHexString(hash);
         var size = ByteSizes.text(sizeBytes);
-        return Actdutl.selectFormat(
+        return LocalCommand.selectFormat(
                 format,
                 String.join(", ", hex, "" + revision, "" + keys, size, version),
                 "{\"hash\":" + hash + ",\"revision\":" + revision + ",\"totalKey\":" + keys + ",\"totalSize\":"

@@ -10,7 +10,7 @@
  * </pre>
  *
  * Each command copies a store record by record, and writes a WAL that continues after it
- * ({@link io.actd.cli.actdutl.DataDirBuilder}).
+ * ({@link io.actd.extensions.api.restore.DataDirBuilder}).
  */
 @NullMarked
 package io.actd.cli.actdutl;

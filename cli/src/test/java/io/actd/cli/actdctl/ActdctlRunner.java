@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Runs {@code actdctl} within the test. With an empty endpoint, the arguments name the endpoints. */
-record ActdctlRunner(String endpoint) {
+public record ActdctlRunner(String endpoint) {
     /** The output and the exit status of a command. */
-    record Result(int exitCode, String out, String err) {}
+    public record Result(int exitCode, String out, String err) {}
 
-    Result run(String... args) {
+    public Result run(String... args) {
         return runWith("", args);
     }
 
     /** The default timeout is too short for a busy machine. The command timeout also extends the time to connect. */
-    Map<String, String> environment(String... args) {
+    public Map<String, String> environment(String... args) {
         var variables = new HashMap<String, String>();
         if (!endpoint.isEmpty()) variables.put("ETCDCTL_ENDPOINTS", endpoint);
         if (Stream.of(args).noneMatch(arg -> arg.startsWith("--command-timeout"))) {
@@ -29,15 +29,15 @@ record ActdctlRunner(String endpoint) {
     }
 
     /** Runs a command with {@code input} on standard input. */
-    Result runWith(String input, String... args) {
+    public Result runWith(String input, String... args) {
         return runWith(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), args);
     }
 
-    Result runWith(InputStream input, String... args) {
+    public Result runWith(InputStream input, String... args) {
         return runWith(environment(args), input, args);
     }
 
-    synchronized Result runWith(Map<String, String> variables, InputStream input, String... args) {
+    public synchronized Result runWith(Map<String, String> variables, InputStream input, String... args) {
         var in = System.in;
         var err = System.err;
         var errors = new ByteArrayOutputStream();

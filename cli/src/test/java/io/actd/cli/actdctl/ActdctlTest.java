@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.cli.actdctl.lease.LockCommand;
+import io.actd.extensions.timetravel.tool.TimeTravelCommandsTest;
+import io.actd.extensions.api.tool.RawArguments;
 import com.google.protobuf.ByteString;
 import io.actd.node.Actd;
 import io.actd.testkit.SrvServer;

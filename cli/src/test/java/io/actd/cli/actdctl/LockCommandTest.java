@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.cli.actdctl.lease.LockCommand;
 import io.actd.node.Actd;
 import io.actd.testkit.TcpProxy;
 import java.io.IOException;

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.extensions.backup.tool.BackupRecorder;
+import io.actd.cli.actdctl.lease.Session;
+import io.actd.extensions.backup.tool.BackupDestination;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import io.actd.protocol.EtcdError;

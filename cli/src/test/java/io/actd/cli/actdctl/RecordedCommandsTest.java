@@ -2,6 +2,7 @@ package io.actd.cli.actdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.extensions.api.tool.GoText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -37,20 +37,20 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The hosts m1 to m4, whose members run within the test, and the shell of an operator. */
-final class TestCluster implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
-    static final Duration INTERVAL = Duration.ofMillis(250);
-    static final Duration DELAY = Duration.ofMillis(300);
+public final class TestCluster implements AutoCloseable {
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
+    public static final Duration INTERVAL = Duration.ofMillis(250);
+    public static final Duration DELAY = Duration.ofMillis(300);
     private static final int HOSTS = 4;
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
-    volatile Predicate<PeerMessage> dropped = message -> false;
-    volatile Predicate<PeerMessage> delayed = message -> false;
+    public volatile Predicate<PeerMessage> dropped = message -> false;
+    public volatile Predicate<PeerMessage> delayed = message -> false;
 
     private final List<Host> hosts;
 
     /** One machine. Its flags stay from one start to the next. */
-    final class Host implements HostProcess, Clock {
+    public final class Host implements HostProcess, Clock {
         final String name;
         final Path dataDir;
         final String clientUrl = "http://127.0.0.1:" + Ports.free();
@@ -174,23 +174,23 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    TestCluster(Path directory) {
+    public TestCluster(Path directory) {
         this.hosts = IntStream.rangeClosed(1, HOSTS)
                 .mapToObj(i -> new Host("m" + i, directory))
                 .toList();
     }
 
     /** @param number from 1 */
-    Host host(int number) {
+    public Host host(int number) {
         return hosts.get(number - 1);
     }
 
-    List<Host> running() {
+    public List<Host> running() {
         return hosts.stream().filter(Host::isRunning).toList();
     }
 
     /** Bootstraps a cluster with manual membership on the first hosts. */
-    void start(int size, Map<String, String> flags) {
+    public void start(int size, Map<String, String> flags) {
         var members = hosts.subList(0, size);
         var initial =
                 members.stream().map(host -> host.name + "=" + host.peerUrl).collect(Collectors.joining(","));
@@ -199,14 +199,14 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Starts these hosts with further flags, and waits until all are ready. */
-    static void start(List<Host> members, Map<String, String> flags) {
+    public static void start(List<Host> members, Map<String, String> flags) {
         members.forEach(host -> host.flags.putAll(flags));
         members.forEach(Host::start);
         members.forEach(Host::member);
     }
 
     /** Splits a command as a shell does, if it has only single quotes. */
-    static List<String> words(String command) {
+    public static List<String> words(String command) {
         return WORD.matcher(command)
                 .results()
                 .map(word -> word.group(1) != null ? word.group(1) : word.group(2))
@@ -214,7 +214,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Returns the flags among the arguments of {@code actd}, in any of their three forms. */
-    static Map<String, String> flags(List<String> arguments) {
+    public static Map<String, String> flags(List<String> arguments) {
         var flags = new HashMap<String, String>();
         for (int i = 0; i < arguments.size(); i++) {
             if (!arguments.get(i).startsWith("--")) continue;
@@ -226,7 +226,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Runs {@code actdctl ARGUMENTS} against the running hosts, and confirms what it asks. */
-    ActdctlRunner.Result actdctl(String arguments) {
+    public ActdctlRunner.Result actdctl(String arguments) {
         var endpoints = running().stream().map(host -> host.clientUrl).collect(Collectors.joining(","));
         var words = words(arguments).stream();
         if (!arguments.contains("--endpoints")) words = Stream.concat(Stream.of("--endpoints=" + endpoints), words);
@@ -234,14 +234,14 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Returns the standard output of a command that must succeed. */
-    String succeed(String arguments) {
+    public String succeed(String arguments) {
         var result = actdctl(arguments);
         assertEquals(0, result.exitCode(), arguments + ": " + result);
         return result.out();
     }
 
     /** Repeats a command until its result meets the condition. */
-    static ActdctlRunner.Result await(
+    public static ActdctlRunner.Result await(
             Supplier<ActdctlRunner.Result> command, Predicate<ActdctlRunner.Result> condition) {
         var last = new AtomicReference<ActdctlRunner.Result>();
         return assertDoesNotThrow(
@@ -253,12 +253,12 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Repeats a command until it succeeds, and returns its standard output. */
-    String retry(String arguments) {
+    public String retry(String arguments) {
         return await(() -> actdctl(arguments), result -> result.exitCode() == 0).out();
     }
 
     /** Runs a program of the operating system, which must succeed. */
-    static void execute(List<String> command) {
+    public static void execute(List<String> command) {
         assertEquals(
                 0, assertDoesNotThrow(() -> new ProcessBuilder(command).start().waitFor()), command::toString);
     }

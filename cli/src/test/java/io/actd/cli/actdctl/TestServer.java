@@ -6,19 +6,19 @@ import io.actd.testkit.Ports;
 import java.nio.file.Path;
 
 /** Starts members on free ports, for tests that run at the same time. */
-final class TestServer {
+public final class TestServer {
     private TestServer() {}
 
-    static Actd start(Path dataDir) throws Exception {
+    public static Actd start(Path dataDir) throws Exception {
         return start(dataDir, "http://127.0.0.1:0", peerUrl());
     }
 
-    static String peerUrl() throws Exception {
+    public static String peerUrl() throws Exception {
         return "http://127.0.0.1:" + Ports.free();
     }
 
     /** Starts a member in a new or an existing data directory. */
-    static Actd start(Path dataDir, String clientUrl, String peers) throws Exception {
+    public static Actd start(Path dataDir, String clientUrl, String peers) throws Exception {
         return Actd.start(MemberFlags.of("default", dataDir, clientUrl, peers));
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.cli.actdutl;
 
-import static io.actd.cli.actdutl.DataDirBuilder.ENVIRONMENT;
+import static io.actd.extensions.api.restore.DataDirBuilder.ENVIRONMENT;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.actd.extensions.api.restore.DataDirBuilder;
+import io.actd.extensions.api.restore.OfflineState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Maps;
@@ -18,7 +20,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
-import io.actd.cli.common.CommandRunner;
+import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.node.Actd;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.backend.engine.StorageEngine;
@@ -566,7 +568,7 @@ class SalvageTest {
     }
 
     private static StateMachine open(Path dataDir) {
-        return LogReplayer.open(new BufferedBackend(
+        return OfflineState.open(new BufferedBackend(
                 BackendFactory.NATIVE.open(dataDir.resolve(STORE), ENVIRONMENT), ENVIRONMENT.failpoints()));
     }
 

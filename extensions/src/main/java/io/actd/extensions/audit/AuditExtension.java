@@ -1,8 +1,8 @@
 package io.actd.extensions.audit;
 
-import io.actd.extensions.Extension;
-import io.actd.extensions.Flags;
-import io.actd.extensions.MemberSetup;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.MemberSetup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

@@ -1,7 +1,7 @@
 package io.actd.extensions.audit;
 
 import com.google.protobuf.ByteString;
-import io.actd.extensions.Flags;
+import io.actd.extensions.api.Flags;
 import io.actd.persistence.environment.RotatingFile;
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -5,7 +5,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.Resources;
-import io.actd.extensions.TerminalText;
+import io.actd.extensions.api.TerminalText;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.http.HttpResponses;
 import java.io.IOException;

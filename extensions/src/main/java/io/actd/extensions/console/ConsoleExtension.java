@@ -1,7 +1,7 @@
 package io.actd.extensions.console;
 
-import io.actd.extensions.Extension;
-import io.actd.extensions.MemberSetup;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.MemberSetup;
 
 /** Serves the web console, unless {@code --enable-console} is false. */
 public final class ConsoleExtension implements Extension {

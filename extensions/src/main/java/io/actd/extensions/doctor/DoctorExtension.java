@@ -1,8 +1,8 @@
 package io.actd.extensions.doctor;
 
-import io.actd.extensions.Extension;
-import io.actd.extensions.MemberSetup;
-import io.actd.extensions.OpenedMember;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.OpenedMember;
 import io.actd.extensions.standby.StandbyExtension;
 import io.actd.extensions.timeline.Timeline;
 import io.actd.extensions.timetravel.UndoableDeletes;

@@ -1,9 +1,9 @@
 package io.actd.extensions.doctor;
 
-import io.actd.extensions.Flags;
-import io.actd.extensions.KeyFileReport;
-import io.actd.extensions.SavedText;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.KeyFileReport;
+import io.actd.extensions.api.SavedText;
+import io.actd.extensions.api.Url;
 import io.actd.extensions.standby.StandbyExtension;
 import io.actd.protocol.Pem;
 import io.actd.protocol.extension.StandbyState.Phase;

@@ -1,8 +1,8 @@
 package io.actd.extensions.inspection;
 
 import com.google.protobuf.ByteString;
-import io.actd.extensions.Extension;
-import io.actd.extensions.MemberSetup;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.MemberSetup;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
 import java.util.concurrent.Semaphore;

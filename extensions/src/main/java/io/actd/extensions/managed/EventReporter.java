@@ -1,6 +1,6 @@
 package io.actd.extensions.managed;
 
-import io.actd.extensions.TerminalText;
+import io.actd.extensions.api.TerminalText;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MembershipEvent;

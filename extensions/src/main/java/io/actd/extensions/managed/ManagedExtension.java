@@ -1,11 +1,11 @@
 package io.actd.extensions.managed;
 
 import com.google.protobuf.Message;
-import io.actd.extensions.AutoJoin;
-import io.actd.extensions.Extension;
-import io.actd.extensions.Flags;
-import io.actd.extensions.MemberSetup;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.AutoJoin;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.Url;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.InternalRaftRequest;

@@ -1,8 +1,8 @@
 package io.actd.extensions.managed;
 
-import io.actd.extensions.AutoJoin;
-import io.actd.extensions.Flags;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.AutoJoin;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.Url;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.extension.MembershipSettings;
 import io.actd.protocol.join.ProcessFlags;

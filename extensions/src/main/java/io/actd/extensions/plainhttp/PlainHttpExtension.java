@@ -1,7 +1,7 @@
 package io.actd.extensions.plainhttp;
 
-import io.actd.extensions.Extension;
-import io.actd.extensions.MemberSetup;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.MemberSetup;
 
 /** Serves the {@link PlainApi}. */
 public final class PlainHttpExtension implements Extension {

@@ -1,9 +1,9 @@
 package io.actd.extensions.quota;
 
 import com.google.protobuf.TextFormat;
-import io.actd.extensions.Extension;
-import io.actd.extensions.MemberSetup;
-import io.actd.extensions.TenantPrefixes;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.TenantPrefixes;
 import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.grpc.metrics.Viewer;

@@ -2,7 +2,7 @@ package io.actd.extensions.registry;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import io.actd.extensions.Flags;
+import io.actd.extensions.api.Flags;
 import io.actd.extensions.registry.dns.DnsSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;

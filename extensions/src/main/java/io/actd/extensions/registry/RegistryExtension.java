@@ -1,9 +1,9 @@
 package io.actd.extensions.registry;
 
-import io.actd.extensions.Extension;
-import io.actd.extensions.Flags;
-import io.actd.extensions.MemberSetup;
-import io.actd.extensions.OpenedMember;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.OpenedMember;
 import io.actd.extensions.registry.client.LocalClient;
 import io.actd.extensions.registry.dns.DnsServer;
 import io.actd.extensions.registry.dns.DnsSettings;

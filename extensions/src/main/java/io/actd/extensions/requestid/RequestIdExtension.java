@@ -1,7 +1,7 @@
 package io.actd.extensions.requestid;
 
-import io.actd.extensions.Extension;
-import io.actd.extensions.MemberSetup;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.MemberSetup;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.api.InternalRaftRequest;

@@ -4,11 +4,11 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.Message;
-import io.actd.extensions.Extension;
-import io.actd.extensions.Flags;
-import io.actd.extensions.MemberSetup;
-import io.actd.extensions.OpenedMember;
-import io.actd.extensions.SavedText;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.OpenedMember;
+import io.actd.extensions.api.SavedText;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthEnableRequest;

@@ -3,7 +3,7 @@ package io.actd.extensions.standby;
 import com.google.protobuf.Message;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.member.MemberApi;
-import io.actd.extensions.OpenedMember;
+import io.actd.extensions.api.OpenedMember;
 import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;

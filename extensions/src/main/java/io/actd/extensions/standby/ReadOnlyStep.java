@@ -1,5 +1,6 @@
 package io.actd.extensions.standby;
 
+import io.actd.statemachine.operation.Command;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -32,7 +33,7 @@ final class ReadOnlyStep implements ApplyStep {
 
     @Override
     public Operation.Result apply(
-            State state, InternalRaftRequest entry, Function<InternalRaftRequest, Operation.Result> next) {
+            State state, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Operation.Result> next) {
         var standby = StandbyTable.of(state).state();
         if (StandbyTable.acceptsWrites(standby.getPhase()) || ALLOWED.contains(entry.getCommandCase())) {
             return next.apply(entry);

@@ -1,7 +1,7 @@
 package io.actd.extensions.standby;
 
 import com.google.protobuf.ByteString;
-import io.actd.extensions.TerminalText;
+import io.actd.extensions.api.TerminalText;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;

@@ -1,7 +1,7 @@
 package io.actd.extensions.standby;
 
 import io.actd.actors.supervision.Supervision;
-import io.actd.extensions.TerminalText;
+import io.actd.extensions.api.TerminalText;
 import io.actd.extensions.standby.StandbyTask.Job;
 import io.actd.extensions.standby.StandbyTask.Pause;
 import io.actd.extensions.standby.source.SourceException;

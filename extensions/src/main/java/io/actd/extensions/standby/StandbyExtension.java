@@ -1,10 +1,10 @@
 package io.actd.extensions.standby;
 
 import com.google.common.base.Suppliers;
-import io.actd.extensions.Extension;
-import io.actd.extensions.Flags;
-import io.actd.extensions.MemberSetup;
-import io.actd.extensions.OpenedMember;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.OpenedMember;
 import io.actd.extensions.standby.source.GrpcTransport;
 import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.grpc.metrics.MetricRegistry;

@@ -3,9 +3,9 @@ package io.actd.extensions.standby;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Joiner;
-import io.actd.extensions.Flags;
-import io.actd.extensions.SavedText;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.SavedText;
+import io.actd.extensions.api.Url;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.member.MemberApi;
-import io.actd.extensions.OpenedMember;
+import io.actd.extensions.api.OpenedMember;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.HistoryPosition;

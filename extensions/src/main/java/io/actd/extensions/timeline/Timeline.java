@@ -1,7 +1,7 @@
 package io.actd.extensions.timeline;
 
 import io.actd.actors.api.MemberEvent;
-import io.actd.extensions.OpenedMember;
+import io.actd.extensions.api.OpenedMember;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

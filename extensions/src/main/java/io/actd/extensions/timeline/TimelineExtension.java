@@ -1,7 +1,7 @@
 package io.actd.extensions.timeline;
 
-import io.actd.extensions.Extension;
-import io.actd.extensions.MemberSetup;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.MemberSetup;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
 

@@ -1,5 +1,6 @@
 package io.actd.extensions.timetravel;
 
+import io.actd.extensions.api.Prefixes;
 import com.google.protobuf.ByteString;
 import io.actd.extensions.timetravel.RangeHistory.Position;
 import io.actd.persistence.mvcc.index.KeyRange;

@@ -1,5 +1,6 @@
 package io.actd.extensions.timetravel;
 
+import io.actd.extensions.api.Prefixes;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.KeyHistory;

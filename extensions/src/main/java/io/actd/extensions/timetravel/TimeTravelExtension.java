@@ -1,7 +1,7 @@
 package io.actd.extensions.timetravel;
 
-import io.actd.extensions.Extension;
-import io.actd.extensions.MemberSetup;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.MemberSetup;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.api.InternalRaftRequest;

@@ -2,7 +2,7 @@ package io.actd.node.config;
 
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
-import io.actd.node.flag.ConfigException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.node.flag.FlagValues;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.actd.node.config;
 
-import io.actd.node.flag.ConfigException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.protocol.GoDuration;
 import java.nio.file.Path;
 import java.time.Duration;

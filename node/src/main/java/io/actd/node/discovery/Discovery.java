@@ -1,9 +1,9 @@
 package io.actd.node.discovery;
 
 import com.google.protobuf.ByteString;
-import io.actd.extensions.BadValueException;
-import io.actd.extensions.TerminalText;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.TerminalText;
+import io.actd.extensions.api.Url;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
 import io.actd.node.config.DiscoveryFlags;

@@ -1,7 +1,9 @@
 package io.actd.node.flag;
 
-import io.actd.extensions.BadValueException;
-import io.actd.extensions.SavedText;
+import io.actd.extensions.api.ConfigException;
+import io.actd.extensions.api.FlagSyntax;
+import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.SavedText;
 import io.actd.protocol.Suggestions;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -215,7 +217,7 @@ public final class ConfigFile {
     private static Optional<String> integer(String text) {
         var digits = text.replace("_", "");
         try {
-            return Optional.of(FlagType.parseInteger(digits).toString());
+            return Optional.of(FlagSyntax.parseInteger(digits).toString());
         } catch (BadValueException notAnInteger) {
             try {
                 return Optional.of(Long.toString(new BigDecimal(digits).longValueExact()));

@@ -1,7 +1,8 @@
 package io.actd.node.flag;
 
+import io.actd.extensions.api.FlagSyntax;
 import com.google.common.base.Enums;
-import io.actd.extensions.BadValueException;
+import io.actd.extensions.api.BadValueException;
 import io.actd.protocol.api.LeaseCheckpoint;
 import java.util.EnumMap;
 import java.util.Map;
@@ -53,7 +54,7 @@ public enum FeatureGate {
             var equals = part.indexOf('=');
             var name = (equals < 0 ? part : part.substring(0, equals)).trim();
             if (equals < 0) throw new BadValueException("missing bool value for " + name);
-            var on = FlagType.parseBool(part.substring(equals + 1).trim());
+            var on = FlagSyntax.parseBool(part.substring(equals + 1).trim());
             if (name.equals("AllAlpha")) {
                 stages.put(Stage.ALPHA, on);
             } else if (name.equals("AllBeta")) {

@@ -1,13 +1,15 @@
 package io.actd.node.flag;
 
-import io.actd.extensions.AutoJoin;
-import io.actd.extensions.BadValueException;
-import io.actd.extensions.Extension;
-import io.actd.extensions.Flags;
-import io.actd.extensions.MemberSetup;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.ConfigException;
+import io.actd.extensions.api.FlagSyntax;
+import io.actd.extensions.api.AutoJoin;
+import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.Url;
 import io.actd.grpc.metrics.MetricRegistry;
-import io.actd.node.extension.Extensions;
+import io.actd.extensions.Extensions;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -159,7 +161,7 @@ public final class FlagValues implements Flags {
 
     @Override
     public boolean bool(String name) {
-        return read(name, FlagType::parseBool);
+        return read(name, FlagSyntax::parseBool);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.actd.node.log;
 
 import ch.qos.logback.classic.Level;
-import io.actd.node.flag.ConfigException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.node.flag.FlagValues;
 import io.actd.persistence.environment.RotatingFile.Rotation;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.actd.node.log;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
-import io.actd.extensions.TerminalText;
+import io.actd.extensions.api.TerminalText;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;

@@ -6,7 +6,7 @@ import io.actd.actors.dispatch.EventLoopSetup;
 import io.actd.actors.peer.pekkocluster.ArteryEngines;
 import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.actors.peer.pekkocluster.PekkoConfig;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.Url;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.dispatch.ActorSystems;
 import io.actd.node.tls.PeerTls;

@@ -2,9 +2,9 @@ package io.actd.node.server;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.actd.node.config.InitialCluster;
+import io.actd.node.config.InitialClusterFlags;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.flag.ConfigException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Platform;
 import io.actd.persistence.environment.SystemDisk;
@@ -130,7 +130,7 @@ final class DataDir {
     static void checkRestored(Disk disk, NodeConfig config) throws ConfigException {
         var restored = MarkerFile.RESTORED.read(disk, config.dataDir());
         if (restored.isEmpty()) return;
-        InitialCluster.checkRestored(config, restored.get());
+        InitialClusterFlags.checkRestored(config, restored.get());
         // A restore numbers the entries from the start, so the old WAL may seem to continue the new store.
         var expected = DiskIdentity.read(disk, config.dataDir().resolve("member/wal"));
         var actual = DiskIdentity.read(disk, config.walDir());

@@ -14,12 +14,12 @@ import io.actd.actors.peer.pekkocluster.PekkoCluster;
 import io.actd.actors.peer.pekkocluster.PekkoConfig;
 import io.actd.actors.peer.transport.PeerPages;
 import io.actd.actors.peer.transport.TcpNetwork;
-import io.actd.extensions.MemberSetup;
-import io.actd.extensions.OpenedMember;
-import io.actd.extensions.TerminalText;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.OpenedMember;
+import io.actd.extensions.api.TerminalText;
+import io.actd.extensions.api.Url;
 import io.actd.grpc.ApiServer;
-import io.actd.node.config.InitialCluster;
+import io.actd.node.config.InitialClusterFlags;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
@@ -168,7 +168,7 @@ final class NodeInstance {
                 new MemberDependencies(
                         environment, storage, host.network(network), metrics.member(), extensions.forMember()),
                 new StartDriver.Settings(
-                        InitialCluster.startFlags(config), mode, new StartHost(config, network, blocking)),
+                        InitialClusterFlags.startFlags(config), mode, new StartHost(config, network, blocking)),
                 report -> onReport(report, reports));
         // A process takes a while to exit, during which its connections would accept calls and lose them.
         exited.thenAccept(last -> clientsAborted.thenRun(() -> reports.accept(last)));

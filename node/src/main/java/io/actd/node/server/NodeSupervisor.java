@@ -10,7 +10,7 @@ import io.actd.actors.member.MemberReplacedException;
 import io.actd.actors.supervision.AbstractTimerBehavior;
 import io.actd.actors.supervision.ActorFailedException;
 import io.actd.actors.supervision.Supervision;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.Url;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

@@ -1,6 +1,6 @@
 package io.actd.node.server;
 
-import io.actd.extensions.Url;
+import io.actd.extensions.api.Url;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.actd.node.server;
 
 import io.actd.actors.bootstrap.StartDriver;
 import io.actd.actors.peer.transport.TcpNetwork;
-import io.actd.node.config.InitialCluster;
+import io.actd.node.config.InitialClusterFlags;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.PeerDiscovery;
 import io.actd.protocol.join.ClusterInfoRequest;
@@ -20,7 +20,7 @@ record StartHost(NodeConfig config, TcpNetwork network, Executor blocking) imple
     @Override
     public CompletionStage<List<String>> discover() {
         var autoJoin = config.bootstrap().autoJoin();
-        if (autoJoin.isEmpty()) return CompletableFuture.completedStage(InitialCluster.otherPeerUrls(config));
+        if (autoJoin.isEmpty()) return CompletableFuture.completedStage(InitialClusterFlags.otherPeerUrls(config));
         return CompletableFuture.supplyAsync(
                 () -> PeerDiscovery.resolve(autoJoin.get().discoveryUrls()), blocking);
     }

@@ -1,13 +1,13 @@
 package io.actd.node.server;
 
 import io.actd.actors.bootstrap.StartMode;
-import io.actd.extensions.BadValueException;
-import io.actd.extensions.Url;
-import io.actd.node.config.InitialCluster;
+import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.Url;
+import io.actd.node.config.InitialClusterFlags;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.discovery.Discovery;
 import io.actd.node.discovery.DiscoveryException;
-import io.actd.node.flag.ConfigException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.SystemDisk;
@@ -65,7 +65,7 @@ record StartPlan(NodeConfig config, StartMode mode, Security security) {
         var config = wal.isPresent() ? given : withDiscoveredMembers(given);
         var security = Security.open(config);
         // A member that has a WAL ignores the bootstrap flags (spec OP-32).
-        if (wal.isEmpty() && config.bootstrap().autoJoin().isEmpty()) InitialCluster.check(config);
+        if (wal.isEmpty() && config.bootstrap().autoJoin().isEmpty()) InitialClusterFlags.check(config);
         return new StartPlan(config, wal.<StartMode>map(StartMode.Restart::new).orElse(wanted), security);
     }
 
@@ -125,8 +125,8 @@ record StartPlan(NodeConfig config, StartMode mode, Security security) {
         if (config.bootstrap().autoJoin().isPresent()) return true;
         try {
             var discovered = withDiscoveredMembers(config);
-            InitialCluster.check(discovered);
-            return !InitialCluster.otherPeerUrls(discovered).isEmpty();
+            InitialClusterFlags.check(discovered);
+            return !InitialClusterFlags.otherPeerUrls(discovered).isEmpty();
         } catch (ConfigException | DiscoveryException e) {
             return false; // the bootstrap flags are validated only on the first start
         }

@@ -1,8 +1,8 @@
 package io.actd.node.server;
 
 import io.actd.actors.member.MemberConfig;
-import io.actd.extensions.TerminalText;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.TerminalText;
+import io.actd.extensions.api.Url;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.persistence.identity.MemberIds;

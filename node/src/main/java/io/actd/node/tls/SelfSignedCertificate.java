@@ -1,7 +1,7 @@
 package io.actd.node.tls;
 
 import com.google.common.net.InetAddresses;
-import io.actd.extensions.KeyFileReport;
+import io.actd.extensions.api.KeyFileReport;
 import io.actd.persistence.environment.Platform;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.protocol.Pem;

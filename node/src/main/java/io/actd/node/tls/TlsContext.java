@@ -1,6 +1,6 @@
 package io.actd.node.tls;
 
-import io.actd.extensions.KeyFileReport;
+import io.actd.extensions.api.KeyFileReport;
 import io.actd.protocol.Pem;
 import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsException;

@@ -1,6 +1,6 @@
 package io.actd.node.tracing;
 
-import io.actd.extensions.Flags;
+import io.actd.extensions.api.Flags;
 import io.actd.requests.RequestMetrics.Trace;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.SpanKind;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.Url;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.node.flag.CommandLine;
-import io.actd.node.flag.ConfigException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;
@@ -263,7 +263,7 @@ class ConfigValidatorTest {
     @Test // OP-34
     void etcdDefaultAsInitialCluster_followsTheName() throws Exception {
         var config = config("--name=a --initial-cluster=default=http://localhost:2380");
-        InitialCluster.check(config);
+        InitialClusterFlags.check(config);
         assertEquals(
                 Map.of("a", List.of(Url.parse("http://localhost:2380"))),
                 config.bootstrap().initialCluster());
@@ -296,13 +296,13 @@ class ConfigValidatorTest {
     void inconsistentInitialCluster_isRejected(String args, String text) {
         assertEquals(
                 text,
-                assertThrows(ConfigException.class, () -> InitialCluster.check(config(args)))
+                assertThrows(ConfigException.class, () -> InitialClusterFlags.check(config(args)))
                         .getMessage());
     }
 
     @Test // OP-33 (b): names are compared by address
     void localhostAndLoopbackAddress_match() {
-        assertDoesNotThrow(() -> InitialCluster.check(config("--initial-cluster=default=http://127.0.0.1:2380")));
+        assertDoesNotThrow(() -> InitialClusterFlags.check(config("--initial-cluster=default=http://127.0.0.1:2380")));
     }
 
     @ParameterizedTest // OP-93

@@ -10,7 +10,7 @@ import com.google.common.collect.Iterables;
 import io.actd.actors.bootstrap.ManualMode;
 import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.CommandLine;
-import io.actd.node.flag.ConfigException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.identity.MemberIds;
@@ -26,12 +26,12 @@ class InitialClusterTest {
 
     private static NodeConfig config(String... args) throws Exception {
         var config = NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of(args)));
-        InitialCluster.check(config);
+        InitialClusterFlags.check(config);
         return config;
     }
 
     static List<Member> initialMembers(NodeConfig config) {
-        return ((ManualMode) InitialCluster.startFlags(config).mode()).initialMembers();
+        return ((ManualMode) InitialClusterFlags.startFlags(config).mode()).initialMembers();
     }
 
     @Test
@@ -65,7 +65,7 @@ class InitialClusterTest {
     }
 
     private static void checkRestored(MarkerFile.Members restored, String... args) throws Exception {
-        InitialCluster.checkRestored(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of(args))), restored);
+        InitialClusterFlags.checkRestored(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of(args))), restored);
     }
 
     @Test
@@ -82,12 +82,12 @@ class InitialClusterTest {
         var self = Iterables.find(
                 initialMembers(config), member -> member.getName().equals("a"));
         assertEquals(List.of("http://127.0.0.1:1", "http://127.0.0.1:9"), self.getPeerURLsList());
-        assertEquals(List.of("http://127.0.0.1:2"), InitialCluster.otherPeerUrls(config));
+        assertEquals(List.of("http://127.0.0.1:2"), InitialClusterFlags.otherPeerUrls(config));
     }
 
     @Test
     void sameAddressUnderAnotherName_matches() throws Exception {
-        var same = ((ManualMode) InitialCluster.startFlags(config()).mode()).sameAddresses();
+        var same = ((ManualMode) InitialClusterFlags.startFlags(config()).mode()).sameAddresses();
         assertTrue(same.test(List.of("http://localhost:2"), List.of("http://127.0.0.1:2")));
         assertFalse(same.test(List.of("http://localhost:2"), List.of("http://127.0.0.1:3")));
     }

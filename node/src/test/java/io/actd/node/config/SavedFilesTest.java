@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.extensions.SavedText;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.SavedText;
+import io.actd.extensions.api.Url;
 import io.actd.node.flag.ConfigFile;
 import io.actd.node.flag.FlagTable;
 import io.actd.protocol.Pem;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.extensions.api.ConfigException;
 import io.actd.node.config.NodeConfig;
 import java.time.Duration;
 import java.util.List;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.actd.extensions.api.ConfigException;
 import io.actd.node.config.ConfigValidator;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

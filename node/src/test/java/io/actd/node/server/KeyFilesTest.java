@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.actd.extensions.KeyFileReport;
+import io.actd.extensions.api.KeyFileReport;
 import io.actd.node.config.NodeConfig;
 import io.actd.protocol.peer.PeerProto.KeyFileError;
 import io.actd.testkit.TestCa;

@@ -4,7 +4,7 @@ import static java.time.temporal.ChronoUnit.DAYS;
 import static java.time.temporal.ChronoUnit.HOURS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.extensions.KeyFileReport;
+import io.actd.extensions.api.KeyFileReport;
 import io.actd.node.config.NodeConfig;
 import io.actd.protocol.peer.PeerProto.CertificateValidity;
 import java.nio.file.Path;

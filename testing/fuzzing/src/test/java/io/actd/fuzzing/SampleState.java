@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.TextFormat;
-import io.actd.node.extension.Extensions;
+import io.actd.extensions.Extensions;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Clock;

@@ -1,7 +1,7 @@
 package io.actd.pekko.embedded;
 
 import io.actd.client.Store;
-import io.actd.extensions.Url;
+import io.actd.extensions.api.Url;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,9 +1,9 @@
 package io.actd.extensions.registry.client;
 
 import com.google.protobuf.ByteString;
-import io.actd.extensions.MemberSetup;
-import io.actd.extensions.OpenedMember;
-import io.actd.extensions.TenantPrefixes;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.OpenedMember;
+import io.actd.extensions.api.TenantPrefixes;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.RangeRequest;

@@ -1,0 +1,5 @@
+/** What an extension may use to add itself to a member. {@code extensions/README.md} explains it. */
+@NullMarked
+package io.actd.extensions.api;
+
+import org.jspecify.annotations.NullMarked;

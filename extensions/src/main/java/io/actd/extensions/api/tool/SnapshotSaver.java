@@ -1,0 +1,33 @@
+package io.actd.extensions.api.tool;
+
+import com.google.common.io.Closer;
+import io.actd.grpc.client.RpcClient;
+import io.actd.grpc.client.RpcException;
+import io.actd.grpc.client.Snapshots;
+import io.actd.persistence.environment.SystemDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+
+/** Downloads a snapshot, and shows the progress. */
+public final class SnapshotSaver {
+    private SnapshotSaver() {}
+
+    /**
+     * Saves and verifies a snapshot, and returns its storage version.
+     *
+     * @param nanos the timeout for each chunk
+     */
+    public static String save(RpcClient client, Path part, long nanos) throws IOException {
+        try (var bars = Closer.create()) {
+            return Snapshots.save(client, part, nanos, bytes -> {
+                var bar = new ProgressBar("saving", bytes);
+                bars.register(bar::close);
+                return bar::add;
+            });
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** {@code actdctl standby}. */
+@NullMarked
+package io.actd.extensions.standby.tool;
+
+import org.jspecify.annotations.NullMarked;
