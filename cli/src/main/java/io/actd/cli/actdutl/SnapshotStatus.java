@@ -15,8 +15,8 @@ import java.util.zip.CRC32C;
 import org.agrona.collections.LongHashSet;
 
 /** The output of {@code snapshot status} (spec FM-74). */
-record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String version) {
-    static SnapshotStatus of(Path path) throws IOException {
+public record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String version) {
+    public static SnapshotStatus of(Path path) throws IOException {
         try (var store = StoreFile.open(path);
                 var progress = new ProgressBar("reading", store.file().sizeBytes())) {
             var crc = new CRC32C();

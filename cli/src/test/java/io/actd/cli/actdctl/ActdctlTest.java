@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdctl.lease.LockCommand;
-import io.actd.extensions.timetravel.tool.TimeTravelCommandsTest;
+import io.actd.cli.actdctl.Times;
 import io.actd.extensions.api.tool.RawArguments;
 import com.google.protobuf.ByteString;
 import io.actd.node.Actd;
@@ -163,7 +163,7 @@ class ActdctlTest {
                 "version 3\nthree\nversion 2\ntwo\nversion 1\none\n",
                 tool.run("history", "versioned")
                         .out()
-                        .replaceAll("revision [0-9]+, (.*), " + TimeTravelCommandsTest.TIME, "$1"));
+                        .replaceAll("revision [0-9]+, (.*), " + Times.TIME, "$1"));
     }
 
     @Test
@@ -193,7 +193,7 @@ class ActdctlTest {
         assertEquals(
                 "revision %s, deleted\nrevision %s, version 1\ntwo\nrevision %s, deleted\nrevision %s, version 1\none\n"
                         .formatted(last, second, deleted, first),
-                tool.run("history", "gone").out().replaceAll(", " + TimeTravelCommandsTest.TIME, ""));
+                tool.run("history", "gone").out().replaceAll(", " + Times.TIME, ""));
         assertEquals(
                 "{\"key\":\"Z29uZQ==\",\"mod_revision\":" + last + ",\"unix_millis\":T,\"deleted\":true}\n",
                 tool.run("history", "gone", "--limit", "1", "-w", "json").out().replaceAll("[0-9]{13}", "T"));

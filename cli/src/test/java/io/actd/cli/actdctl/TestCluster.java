@@ -52,13 +52,13 @@ public final class TestCluster implements AutoCloseable {
     /** One machine. Its flags stay from one start to the next. */
     public final class Host implements HostProcess, Clock {
         final String name;
-        final Path dataDir;
-        final String clientUrl = "http://127.0.0.1:" + Ports.free();
-        final String peerUrl = "http://127.0.0.1:" + Ports.free();
-        final Map<String, String> flags = new HashMap<>();
-        final Failpoints failpoints = new Failpoints();
-        volatile Duration clockSkew = Duration.ZERO;
-        volatile Duration skippedTime = Duration.ZERO;
+        public final Path dataDir;
+        public final String clientUrl = "http://127.0.0.1:" + Ports.free();
+        public final String peerUrl = "http://127.0.0.1:" + Ports.free();
+        public final Map<String, String> flags = new HashMap<>();
+        public final Failpoints failpoints = new Failpoints();
+        public volatile Duration clockSkew = Duration.ZERO;
+        public volatile Duration skippedTime = Duration.ZERO;
 
         private FutureTask<Node> node;
         private Thread starter;
@@ -71,7 +71,7 @@ public final class TestCluster implements AutoCloseable {
         }
 
         /** Does not wait until the member is ready. */
-        Host start() {
+        public Host start() {
             var config = assertDoesNotThrow(() -> NodeConfig.parse(flags));
             stop = null;
             node = new FutureTask<>(() -> Node.start(config, failpoints, this));
@@ -80,20 +80,20 @@ public final class TestCluster implements AutoCloseable {
         }
 
         /** Waits until the member is ready. */
-        Node node() {
+        public Node node() {
             return assertDoesNotThrow(() -> node.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
 
-        MemberApi member() {
+        public MemberApi member() {
             return node().member();
         }
 
-        boolean isRunning() {
+        public boolean isRunning() {
             return node != null;
         }
 
         /** Does what SIGTERM does. */
-        void stop() {
+        public void stop() {
             if (node == null) return;
             if (stop == null) starter.interrupt();
             else stop.run();

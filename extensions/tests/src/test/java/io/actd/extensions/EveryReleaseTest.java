@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.extensions.backup.tool.BackupTest;
+import io.actd.cli.actdutl.ActdutlRunner;
 import io.actd.cli.actdctl.TestServer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -89,7 +89,7 @@ class EveryReleaseTest {
     }
 
     private static void actdutl(Object... arguments) {
-        var output = BackupTest.actdutl(arguments);
+        var output = ActdutlRunner.actdutl(arguments);
         assertTrue(output.startsWith("0 "), output);
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.extensions.backup.tool.ContinuousBackup;
-import io.actd.extensions.timetravel.tool.TimeTravelCommandsTest;
+import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdctl.TestServer;
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.extensions.api.tool.CommandRunner;
@@ -173,7 +173,7 @@ class RestoredExtensionsTest {
             var second = "put a 2 --request-id " + nowMillis + "-second";
             for (var line : List.of(first, second, "role add kept")) run(server, line);
             backup.awaitSaved();
-            var time = TimeTravelCommandsTest.betweenWrites();
+            var time = Times.betweenWrites();
             run(server, "role delete kept");
             backup.awaitSaved();
 

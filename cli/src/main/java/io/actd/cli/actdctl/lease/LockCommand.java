@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         footer = {"", "Example:", "  actdctl lock backup -- ./backup --all"})
 public final class LockCommand extends ClientCommand {
     /** No status of a command is mistaken for it, because those above 128 are reported as 255. */
-    static final int LOCK_LOST = 250;
+    public static final int LOCK_LOST = 250;
 
     private static final int BY_SIGNAL = 128;
 

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The past of the keys, from the cluster or from a backup. A point in time that is null means the latest state. */
-sealed interface History extends AutoCloseable permits ClusterHistory, BackupHistory {
+public sealed interface History extends AutoCloseable permits ClusterHistory, BackupHistory {
     /** The key-values of one revision in ascending order. They can be read until the history is closed. */
     record Keys(long revision, Iterator<KeyValue> keyValues) {}
 

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static io.actd.cli.actdutl.ActdutlRunner.actdutl;
 import io.actd.cli.actdctl.ActdctlRunner;
-import io.actd.extensions.timetravel.tool.TimeTravelCommandsTest;
+import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdctl.TestServer;
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.extensions.backup.files.BackupDirectory;
@@ -226,14 +227,6 @@ class BackupTest {
     private void stopBackup() throws Exception {
         recorder.stop();
         running.get(30, TimeUnit.SECONDS);
-    }
-
-    static String actdutl(Object... args) {
-        var out = new StringWriter();
-        var line = new CommandLine(new Actdutl()).setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
-        int code = CommandRunner.run(
-                line, Arrays.stream(args).map(Object::toString).toArray(String[]::new));
-        return code + " " + out;
     }
 
     private long put(String key, String value, String... more) {
@@ -588,12 +581,12 @@ class BackupTest {
     @Test
     void restoredMember_knowsTheTimesOfTheSnapshotAndOfLaterChanges() throws Exception {
         put("k", "1");
-        var inSnapshot = TimeTravelCommandsTest.betweenWrites();
+        var inSnapshot = Times.betweenWrites();
         long saved = put("k", "2");
         save(Duration.ofHours(1));
         awaitSaved(saved);
         awaitSaved(put("k", "3"));
-        var inChanges = TimeTravelCommandsTest.betweenWrites();
+        var inChanges = Times.betweenWrites();
         awaitSaved(put("k", "4"));
         stopBackup();
         try (var member = restored("last")) {
@@ -621,7 +614,7 @@ class BackupTest {
 
         assertEquals(
                 "revision " + (last + 1) + ", deleted\nrevision " + last + ", version 2\n4\n",
-                tool.run("history", "k/d").out().replaceAll(", " + TimeTravelCommandsTest.TIME, ""));
+                tool.run("history", "k/d").out().replaceAll(", " + Times.TIME, ""));
         assertEquals(
                 then, fromBackup("", "--prefix", "--at", wanted, "-w", "json").replaceFirst(".*?\"kvs\"", ""));
         assertEquals("k/a\n1\n", fromBackup("k/", "--prefix", "--rev", wanted, "--limit", 1));

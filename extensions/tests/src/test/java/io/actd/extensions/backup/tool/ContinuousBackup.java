@@ -44,7 +44,7 @@ public final class ContinuousBackup implements AutoCloseable {
     }
 
     /** Starts or continues a backup, and waits until it has a snapshot. */
-    ContinuousBackup(String endpoint, String rootPassword, Path path, Duration snapshotEvery) throws Exception {
+    public ContinuousBackup(String endpoint, String rootPassword, Path path, Duration snapshotEvery) throws Exception {
         boolean isNew = !Files.exists(path.resolve("cluster"));
         settings = new RpcClient.Settings(
                 List.of(URI.create(endpoint)),
@@ -64,7 +64,7 @@ public final class ContinuousBackup implements AutoCloseable {
         if (isNew) await(() -> log.stream().anyMatch(line -> line.startsWith("saved a snapshot")));
     }
 
-    void awaitSnapshot(long revision) throws Exception {
+    public void awaitSnapshot(long revision) throws Exception {
         await(() -> series().snapshots().getLast().revision() >= revision);
     }
 
@@ -83,7 +83,7 @@ public final class ContinuousBackup implements AutoCloseable {
         }
     }
 
-    BackupSeries series() throws IOException {
+    public BackupSeries series() throws IOException {
         return directory.series().getLast();
     }
 

@@ -1,6 +1,6 @@
 package io.actd.extensions.backup.tool;
 
-import static io.actd.extensions.backup.tool.BackupTest.actdutl;
+import static io.actd.cli.actdutl.ActdutlRunner.actdutl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,9 +1,10 @@
 package io.actd.extensions.timetravel.tool;
 
-import static io.actd.extensions.timetravel.tool.TimeTravelCommandsTest.betweenWrites;
+import static io.actd.cli.actdctl.Times.betweenWrites;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.extensions.backup.tool.ContinuousBackup;
 import io.actd.cli.actdctl.TestServer;
@@ -294,7 +295,7 @@ class BackupHistoryTest {
             backup.awaitSaved();
         }
         run("put late/k before");
-        var time = TimeTravelCommandsTest.betweenWrites();
+        var time = Times.betweenWrites();
         run("put late/k after");
         var backup = record(Duration.ZERO);
         try (backup) {

@@ -3,6 +3,7 @@ package io.actd.extensions.timetravel.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdctl.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,7 @@ class InexactTimeTest {
         cluster.host(1).clockSkew = Duration.ofDays(1);
         cluster.succeed("put app/orders/a 1");
         cluster.host(1).clockSkew = Duration.ZERO;
-        time = TimeTravelCommandsTest.betweenWrites();
+        time = Times.betweenWrites();
         cluster.succeed("put app/orders/b 1");
     }
 

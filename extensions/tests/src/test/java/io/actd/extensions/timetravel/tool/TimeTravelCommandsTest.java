@@ -3,6 +3,7 @@ package io.actd.extensions.timetravel.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.cli.actdctl.TestServer;
 import io.actd.extensions.api.tool.PointInTime;
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code get --at}, {@code changes} and {@code undo}. */
 class TimeTravelCommandsTest {
-    static final String TIME = "20[-0-9]+T[:0-9]+\\.[0-9]{3}";
     private static final String LONG_TIMEOUT = "--command-timeout=60s";
 
     private static Actd server;
@@ -29,19 +29,12 @@ class TimeTravelCommandsTest {
         server = TestServer.start(directory);
         tool = new ActdctlRunner(server.clientUrls().getFirst());
         tool.run("put", "ready", ""); // follows the cluster version, without which revisions have no exact time
-        beforeFirstWrite = betweenWrites();
+        beforeFirstWrite = Times.betweenWrites();
     }
 
     @AfterAll
     static void stop() {
         server.close();
-    }
-
-    /** Returns a time that is after all earlier writes and before all later ones. */
-    static String betweenWrites() {
-        long now = System.currentTimeMillis();
-        while (System.currentTimeMillis() == now) Thread.onSpinWait();
-        return PointInTime.exactText(now);
     }
 
     /**
@@ -50,7 +43,7 @@ class TimeTravelCommandsTest {
     private static String damage(String prefix) {
         tool.run("put", prefix + "a", "1");
         tool.run("put", prefix + "b", "1");
-        var time = betweenWrites();
+        var time = Times.betweenWrites();
         tool.run("put", prefix + "a", "2");
         tool.run("del", prefix + "b");
         tool.run("put", prefix + "c", "3");
@@ -74,16 +67,16 @@ class TimeTravelCommandsTest {
     @Test
     void changes_includeDeletedKeys() {
         var time = damage("c/");
-        var end = betweenWrites();
+        var end = Times.betweenWrites();
         tool.run("put", "c/later", "x");
         assertEquals(
                 "PUT \"c/a\" \"2\"\nDELETE \"c/b\" \"1\"\nPUT \"c/c\" \"3\"\n",
-                tool.run("changes", "c/", "--from", time, "--to", end).out().replaceAll("[0-9]+ " + TIME + " ", ""));
+                tool.run("changes", "c/", "--from", time, "--to", end).out().replaceAll("[0-9]+ " + Times.TIME + " ", ""));
         assertEquals(
                 "PUT \"c/later\"\n",
                 tool.run("changes", "c/", "--newest-first", "--limit", "1", "--keys-only")
                         .out()
-                        .replaceAll("[0-9]+ " + TIME + " ", ""));
+                        .replaceAll("[0-9]+ " + Times.TIME + " ", ""));
         assertTrue(tool.run("changes", "--from", "soon").err().contains("--from soon: use a revision"));
     }
 
@@ -103,7 +96,7 @@ class TimeTravelCommandsTest {
         assertTrue(tool.run("undo", "u/", "--to", time).err().contains("use --yes"));
         assertEquals("u/a\n2\nu/c\n3\n", tool.run("get", "u/", "--prefix").out());
 
-        var damaged = betweenWrites();
+        var damaged = Times.betweenWrites();
         assertTrue(tool.runWith("y\n", "undo", "u/", "--to", time).out().endsWith("1 created, 1 updated, 1 deleted\n"));
         assertEquals("u/a\n1\nu/b\n1\n", tool.run("get", "u/", "--prefix").out());
         assertTrue(tool.run("undo", "u/", "--to", time).out().startsWith("Nothing to undo"));
@@ -150,7 +143,7 @@ class TimeTravelCommandsTest {
     @Test
     void diffOfAText_marksTheChangedLines() {
         tool.run("put", "text", "a\nb\nc\nd\ne\n");
-        var time = betweenWrites();
+        var time = Times.betweenWrites();
         tool.run("put", "text", "A\nb\nc\nd\ne\n");
         assertEquals(
                 "=== \"text\"\n@@ -1,4 +1,4 @@\n-a\n+A\n b\n c\n d\n",
@@ -177,14 +170,14 @@ class TimeTravelCommandsTest {
                 "PREFIX \"r/\" 0 created, 0 updated, 2 deleted\nPUT \"r/c\" \"3\"\n",
                 tool.run("changes", "r/", "--by-revision", "--newest-first", "--limit", "2")
                         .out()
-                        .replaceAll("[0-9]+ " + TIME + " ", ""));
+                        .replaceAll("[0-9]+ " + Times.TIME + " ", ""));
     }
 
     @Test
     @Tag("slow")
     void undoInStepsStoppedByAQuota_isReportedAndContinued() {
         for (int i = 0; i < 140; i++) tool.runWith("x".repeat(1_000_000), "put", "large/" + i, LONG_TIMEOUT);
-        var time = betweenWrites();
+        var time = Times.betweenWrites();
         tool.run("del", "large/", "--prefix", LONG_TIMEOUT);
         // The step that deletes these runs first. In key order, the second step would already exceed the quota.
         for (int i = 0; i < 20; i++) tool.run("put", "large/new" + i, "v", LONG_TIMEOUT);
