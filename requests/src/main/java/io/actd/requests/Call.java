@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An operation may start other operations, as a lock starts a transaction. Each of them is a nested call, which
  * shares the lifetime, the priority and the memory of the client's call. The public methods are thread-safe.
  */
+@ExtensionApi
 public final class Call implements Requester {
     /** The heap that a pending call uses in addition to the bytes of its request. */
     public static final long CALL_BYTES = 1024;

@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
 import io.actd.protocol.RequestException;
 import io.actd.requests.scheduler.Flow;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A listener is called for every request, often on an event loop. It must be thread-safe and quick, and must not
  * block.
  */
+@ExtensionApi
 public interface CallListener {
     /**
      * Returns the observer of a call, or null if this listener need not know how the call goes on. It is called once

@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
 import io.actd.actors.dispatch.EventLoop;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineNanos the deadline in {@code Clock.clientNanoTime}; 0 if there is none
  * @param putMetadata asks for a TTL or a sequential key
  */
+@ExtensionApi
 public record Caller(
         Origin origin,
         Credentials credentials,

@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.base.CaseFormat;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Pushback;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason the actual error if the client needs another text as the message; otherwise empty
  * @param error the error whose text is the whole message; null if there is none
  */
+@ExtensionApi
 public record GrpcStatus(
         int code,
         String message,

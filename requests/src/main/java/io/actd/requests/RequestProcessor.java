@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.api.Fitness;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. No method blocks. Futures and sources fail only with {@link RpcException}.
  */
+@ExtensionApi
 public final class RequestProcessor {
 
     private final ActorSystem<?> system;

@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.EtcdError;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The response to a unary call owns its memory until its {@link #release} runs. The responses of a stream are
  * accounted by the stream, until they are written.
  */
+@ExtensionApi
 public interface ResponseBody {
     /** The size of the parts in which a large message of a stream is handed to its connection. */
     int CHUNK_BYTES = 16 << 10;

@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.DamagedRecordException;
@@ -14,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Fails a call with a status. Has no stack trace, because it is meant for the client, not the operator. */
+@ExtensionApi
 public final class RpcException extends RuntimeException {
     private static final Logger log = LoggerFactory.getLogger(RpcException.class);
 

@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.base.CaseFormat;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param handler serves a stream of requests; null if the method takes a single one
  * @param jsonPaths where the JSON gateway serves the method; empty if it does not
  */
+@ExtensionApi
 public record RpcMethod<Q extends Message>(
         MethodDescriptor descriptor,
         Q prototype,

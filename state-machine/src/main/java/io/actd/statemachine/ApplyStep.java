@@ -1,5 +1,6 @@
 package io.actd.statemachine;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.statemachine.operation.Command;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first two methods run on every member. The other three run only on the member that proposes the command.
  */
+@ExtensionApi
 public interface ApplyStep {
     /**
      * Runs a command by calling {@code next}, or answers it without running it. Writer thread only.

@@ -1,5 +1,6 @@
 package io.actd.statemachine;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.Bucket;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
  * @param name the name in a snapshot file, in ASCII. It must never change
  * @param lostInExport tells the user what an export to etcd loses with this bucket; empty for a bucket of etcd
  */
+@ExtensionApi
 public record NamedBucket(Bucket bucket, String name, Content content, String lostInExport) {
     /** What a bucket holds, which decides what a restore does with it (spec FM-82). */
     public enum Content {

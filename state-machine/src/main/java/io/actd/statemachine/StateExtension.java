@@ -1,5 +1,6 @@
 package io.actd.statemachine;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the bucket of an extension that it lacks, and it stops at an entry whose command or fields none of its extensions
  * knows.
  */
+@ExtensionApi
 public interface StateExtension {
     /**
      * What a table is loaded from.

@@ -1,5 +1,6 @@
 package io.actd.statemachine;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
@@ -20,6 +21,7 @@ import java.util.function.Function;
  * <p>{@link #read} serves queries, {@link #proposals} prepares commands for the log, and {@link #maintenance} works on
  * the store as a whole.
  */
+@ExtensionApi
 public final class StateView {
     /** Installing a snapshot replaces it. */
     volatile AppliedState current;

@@ -1,5 +1,6 @@
 package io.actd.statemachine;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.State;
@@ -13,6 +14,7 @@ import io.actd.statemachine.operation.State;
  *
  * <p>No memory budget counts the heap of a table, so a table must limit itself to a few megabytes.
  */
+@ExtensionApi
 public interface Table {
     /** Observes each command after it was applied or rejected. What it changes must depend only on the log. */
     default void onApplied(State state, InternalRaftRequest entry) {}

@@ -1,5 +1,6 @@
 package io.actd.actors.api;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.peer.PeerProto;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * state that the entry has left. After a restart, the entries that the store had not flushed are applied and reported
  * again.
  */
+@ExtensionApi
 public sealed interface MemberEvent {
     /**
      * The member has opened its store and has not applied anything yet. This is the first event. The member's actors do

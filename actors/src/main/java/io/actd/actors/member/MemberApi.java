@@ -1,5 +1,6 @@
 package io.actd.actors.member;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
@@ -23,6 +24,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /** A running member, as its process sees it: its state and log, leases, watches and membership. Thread-safe. */
+@ExtensionApi
 public interface MemberApi extends ProposalApi, ReadApi {
     /** The dispatcher for streams, thousands of which must not delay leases or unary calls. */
     DispatcherSelector CLIENT_DISPATCHER = DispatcherSelector.fromConfig("actd.client-dispatcher");

@@ -1,5 +1,6 @@
 package io.actd.actors.supervision;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.environment.Failpoints;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *
  * <p>If failpoints are armed when an actor starts, it hits the failpoint {@code actor-NAME} after each message.
  */
+@ExtensionApi
 public final class Supervision {
     private static final Pattern NUMERIC_SUFFIX = Pattern.compile("-\\d+$");
 

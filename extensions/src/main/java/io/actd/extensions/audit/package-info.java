@@ -6,6 +6,9 @@
  * request they show, and {@code AuditFile} writes them.
  */
 @NullMarked
+@UsesInternals({RotatingFile.class})
 package io.actd.extensions.audit;
 
+import io.actd.persistence.environment.RotatingFile;
+import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

@@ -6,6 +6,13 @@
  * checks without any I/O.
  */
 @NullMarked
+@UsesInternals({Login.class, SimpleTokens.class, StoreRepairer.class, TokenProvider.class, TransferReason.class})
 package io.actd.extensions.doctor;
 
+import io.actd.actors.corruption.StoreRepairer;
+import io.actd.actors.api.TransferReason;
+import io.actd.statemachine.auth.SimpleTokens;
+import io.actd.requests.auth.Login;
+import io.actd.requests.TokenProvider;
+import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

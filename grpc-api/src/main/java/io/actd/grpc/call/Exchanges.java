@@ -1,5 +1,6 @@
 package io.actd.grpc.call;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
@@ -15,6 +16,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /** Ties calls and their responses to an HTTP exchange. */
+@ExtensionApi
 public final class Exchanges {
     /** The request attribute that tells where the request comes from. Read it with {@link #origin}. */
     public static final AttributeKey<Caller.Origin> ORIGIN = AttributeKey.create("origin", Caller.Origin.class);

@@ -1,5 +1,6 @@
 package io.actd.grpc.client;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.base.Throwables;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerUrl;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * A blocking gRPC client that uses the first reachable endpoint. Calls throw {@link RpcException} on failure. Not
  * thread-safe, but its streams may be used by other threads.
  */
+@ExtensionApi
 public final class RpcClient implements AutoCloseable {
     private static final long RETRY_DELAY_MILLIS = 100;
 

@@ -1,5 +1,6 @@
 package io.actd.grpc.client;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.TlsErrors;
 import io.grpc.Status;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A failed call, with its gRPC status code and description. */
+@ExtensionApi
 public final class RpcException extends RuntimeException {
     static final TlsErrors TLS_ERRORS = new TlsErrors("--cacert", "--cert and --key");
 

@@ -1,5 +1,6 @@
 package io.actd.grpc.config;
 
+import io.actd.protocol.ExtensionApi;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -9,6 +10,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * Serves some paths of the client ports. The checks of the host and the origin have passed before it sees a request.
  * Thread-safe.
  */
+@ExtensionApi
 public interface HttpHandler {
     /**
      * Returns whether this handler serves a path. The path is as the client wrote it, with its query, and is not

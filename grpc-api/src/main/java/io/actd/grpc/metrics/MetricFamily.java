@@ -1,5 +1,6 @@
 package io.actd.grpc.metrics;
 
+import io.actd.protocol.ExtensionApi;
 import io.prometheus.metrics.core.datapoints.DataPoint;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A labelled metric with a bounded number of series: clients and peers choose some label values. Thread-safe. */
+@ExtensionApi
 public final class MetricFamily<D extends DataPoint> {
     public static final int MAX_SERIES = 2000;
     public static final int MAX_LABEL_CHARS = 512;

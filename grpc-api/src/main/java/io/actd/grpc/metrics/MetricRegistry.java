@@ -2,6 +2,7 @@ package io.actd.grpc.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.primitives.Doubles;
 import io.actd.grpc.metrics.ApiMetrics.Format;
 import io.actd.persistence.environment.UncheckedIo;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
  * The Prometheus registry of one member. Metrics without labels are exported from the start, others once they have a
  * series. Thread-safe.
  */
+@ExtensionApi
 public final class MetricRegistry {
     private static final Counter DISCARDED_COUNTER =
             Counter.builder().name("discarded").withoutExemplars().build();

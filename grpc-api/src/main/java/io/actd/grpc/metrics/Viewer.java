@@ -1,5 +1,6 @@
 package io.actd.grpc.metrics;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.RequestException;
 import io.actd.statemachine.operation.Permissions;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param permissions null for a caller who may know no name
  */
+@ExtensionApi
 public record Viewer(@Nullable Permissions permissions) {
     /** Sees no name. */
     public static final Viewer ANONYMOUS = new Viewer(null);

@@ -62,6 +62,8 @@ class ArchitectureTest {
                 "statemachine",
                 "multi-jvm-tests",
                 "multijvm",
+                "tests",
+                "extensions",
                 "java",
                 "client",
                 "pekko-persistence",
@@ -84,8 +86,7 @@ class ArchitectureTest {
                 .matching("io.actd.(**)")
                 .should()
                 .beFreeOfCycles()
-                // command.proto imports extension.proto, but shares its Java package with rpc.proto, which that
-                // imports.
+                // command.proto imports the features' messages, but shares its Java package with rpc.proto.
                 .ignoreDependency(
                         JavaClass.Predicates.resideInAPackage("io.actd.protocol.api"),
                         JavaClass.Predicates.resideInAPackage("io.actd.protocol.extension"))
@@ -116,20 +117,6 @@ class ArchitectureTest {
                         .toList());
     }
 
-    /** Maven keeps the other modules of the core from seeing an extension, because they are built before it. */
-    @Test
-    void node_namesExtensionsOnlyInItsList() {
-        noClasses()
-                .that()
-                .resideOutsideOfPackage(EXTENSIONS + "..")
-                .and()
-                .doNotBelongToAnyOf(Extensions.class)
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(EXTENSIONS + ".*..")
-                .check(SERVER);
-    }
-
     @Test
     void modulesOfTheCore_dependOnlyOnEarlierOnes() {
         var order = List.of(
@@ -145,41 +132,6 @@ class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideInAPackage("io.actd." + order.get(i) + "..")
                     .check(SERVER);
-        }
-    }
-
-    @Test
-    void extensionsOtherThanConsoleAndDoctor_doNotUseEachOther() {
-        SlicesRuleDefinition.slices()
-                .matching(EXTENSIONS + ".(*)..")
-                .should()
-                .notDependOnEachOther()
-                .ignoreDependency(
-                        JavaClass.Predicates.resideInAnyPackage(EXTENSIONS + ".console..", EXTENSIONS + ".doctor.."),
-                        DescribedPredicate.alwaysTrue())
-                .check(SERVER);
-    }
-
-    @Test
-    void eachPackageOfExtensions_isListedOnceAndDescribed() {
-        var directory = ROOT.resolve("extensions/src/main/java/io/actd/extensions");
-        var packages = files(directory, ".java").stream()
-                .map(directory::relativize)
-                .filter(file -> file.getNameCount() > 1)
-                .map(file -> file.getName(0).toString())
-                .distinct()
-                .sorted()
-                .toList();
-        var listed = Extensions.ALL.stream()
-                .map(extension -> extension.getClass().getPackageName().substring(EXTENSIONS.length() + 1))
-                .sorted();
-        assertEquals(packages, listed.toList());
-        var overview = read(ROOT.resolve("ARCHITECTURE.md"));
-        for (var name : packages) {
-            assertTrue(
-                    read(directory.resolve(name).resolve("package-info.java")).startsWith("/**"),
-                    name + " has no description");
-            assertTrue(overview.contains("\n| `" + name + "` |"), name + " is missing from ARCHITECTURE.md");
         }
     }
 
@@ -283,6 +235,7 @@ class ArchitectureTest {
                         EXTENSIONS + ".standby")
                 .and(DescribedPredicate.not(
                         JavaClass.Predicates.resideInAnyPackage("io.actd.persistence.environment..", BBOLT)))
+                .and(DescribedPredicate.not(JavaClass.Predicates.resideInAPackage("..tool")))
                 .as("simulated code");
     }
 

@@ -1,5 +1,6 @@
 package io.actd.persistence.backend;
 
+import io.actd.protocol.ExtensionApi;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * which is the order in which they are hashed. Each of the others belongs to one extension of the state machine, which
  * gives it a name. A new extension with replicated state appends a constant.
  */
+@ExtensionApi
 public enum Bucket {
     ALARM(1, "alarm"),
     AUTH(2, "auth"),

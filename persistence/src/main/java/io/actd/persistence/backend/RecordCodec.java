@@ -1,5 +1,6 @@
 package io.actd.persistence.backend;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Encodes and decodes the keys and values of the small buckets (spec formats.md). */
+@ExtensionApi
 public final class RecordCodec {
 
     private RecordCodec() {}

@@ -1,5 +1,6 @@
 package io.actd.persistence.environment;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** The source of time. Tests and the simulation provide their own. */
+@ExtensionApi
 public interface Clock {
     /** Returns monotonic nanoseconds since an arbitrary origin. Leases and elections depend only on this time. */
     long nanoTime();

@@ -1,5 +1,6 @@
 package io.actd.persistence.environment;
 
+import io.actd.protocol.ExtensionApi;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -11,6 +12,7 @@ import java.util.random.RandomGenerator;
  * @param failpoints the points at which a test can inject faults
  * @param progress receives the reports of long operations on the store, from any thread
  */
+@ExtensionApi
 public record Environment(
         Clock clock,
         Disk disk,

@@ -1,5 +1,6 @@
 package io.actd.persistence.environment;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.ByteSizes;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All budgets together leave a tenth of the heap for data that nobody counts. To keep that headroom, the budgets for
  * transient data shrink as {@link Budget#STATE} grows, down to a quarter when it is full. Thread-safe.
  */
+@ExtensionApi
 public final class MemoryBudgets {
     /** The number of members that share the heap of this process. */
     private static final AtomicInteger MEMBERS_IN_PROCESS = new AtomicInteger();

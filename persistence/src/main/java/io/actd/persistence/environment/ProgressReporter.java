@@ -1,5 +1,6 @@
 package io.actd.persistence.environment;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.GoDuration;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
  * progress.add(record.length); // loading the store: 5.0 GB of 20 GB, 25 %, 500 MB/s, 30s left
  * }</pre>
  */
+@ExtensionApi
 public final class ProgressReporter {
     /** The interval between two lines of a log. */
     public static final Duration LOG_INTERVAL = Duration.ofSeconds(5);

@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.StoreDamage;
@@ -64,6 +65,7 @@ import org.jspecify.annotations.Nullable;
  *       either.
  * </ul>
  */
+@ExtensionApi
 public final class MvccStore {
     /** The memory for recently written or read key-values, which are kept outside the heap. */
     public static final MemoryBudgets.Part CACHE =

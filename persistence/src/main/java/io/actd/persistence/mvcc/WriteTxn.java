@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.persistence.backend.Bucket;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * buffer, above the published revision, so readers ignore them until {@link #commit}. Apart from the key index, its
  * memory does not depend on the number of changes.
  */
+@ExtensionApi
 public final class WriteTxn {
     /** The heap of a buffered record or an event, excluding its key and value. */
     private static final long CHANGE_OVERHEAD_BYTES = 150;

@@ -1,5 +1,6 @@
 package io.actd.statemachine.auth;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.collect.MapMaker;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -25,6 +26,7 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.math.Ordering;
 
 /** An immutable snapshot of the users, roles and permissions (spec auth.md). */
+@ExtensionApi
 public final class AuthState {
     /** The name of the user that must exist, and of the role that has all permissions. */
     public static final String ROOT = "root";

@@ -1,5 +1,6 @@
 package io.actd.statemachine.cluster;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.actd.persistence.backend.Backend;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Stores the cluster's state: the buckets members, members_removed and cluster, and the two records of bucket meta that
  * are derived from them (spec FM-68, FM-72, FM-73). Modified by the writer thread, readable from any thread.
  */
+@ExtensionApi
 public final class ClusterTable {
     static final byte[] CLUSTER_VERSION = SplitBackend.CLUSTER_VERSION;
     static final byte[] DOWNGRADE = RecordCodec.utf8("downgrade");

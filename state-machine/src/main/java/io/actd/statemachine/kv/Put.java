@@ -1,5 +1,6 @@
 package io.actd.statemachine.kv;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
@@ -22,6 +23,7 @@ import java.util.function.LongSupplier;
  *
  * @param options asks for a TTL or a sequential key
  */
+@ExtensionApi
 public record Put(PutRequest request, PutOptions options) implements Command {
     /** The space that a put takes beyond its key and value (spec MT-6). */
     public static final long OVERHEAD_BYTES = 256;

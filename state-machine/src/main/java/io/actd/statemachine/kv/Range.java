@@ -1,5 +1,6 @@
 package io.actd.statemachine.kv;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
@@ -11,6 +12,7 @@ import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.DeferredResponse;
 
 /** Reads the key-values of a range at one revision (spec RG-1 to RG-14). */
+@ExtensionApi
 public record Range(RangeRequest request) implements Query {
 
     @Override

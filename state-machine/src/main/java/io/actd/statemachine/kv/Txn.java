@@ -1,5 +1,6 @@
 package io.actd.statemachine.kv;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.TxnResponse;
 import com.google.common.collect.Iterables;
 import io.actd.persistence.mvcc.index.KeyRange;
@@ -28,6 +29,7 @@ import java.util.function.ToLongFunction;
  *
  * @param options apply to all its puts
  */
+@ExtensionApi
 public record Txn(TxnRequest request, PutOptions options) implements Command {
     /**
      * Nesting multiplies the limit of spec TX-2, and each operation takes a hundred times its encoded size on the heap.

@@ -1,5 +1,6 @@
 package io.actd.statemachine.lease;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseGrantRequest;
@@ -19,6 +20,7 @@ import java.util.function.LongSupplier;
  * @param requestId of the log entry, which tells this grant from another one with the same lease ID; 0 until it is
  *     proposed
  */
+@ExtensionApi
 public record LeaseGrant(LeaseGrantRequest request, long requestId) implements Command, UserOperation {
     /** The longest TTL that may be granted (spec L-2). */
     public static final long MAX_TTL_SECONDS = 9_000_000_000L;

@@ -1,5 +1,6 @@
 package io.actd.statemachine.lease;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The leases and their attached keys. Leases are records of bucket lease (spec FM-69); attachments are stored only in
  * the key-values (spec L-18). Modified by the writer thread, readable from any thread.
  */
+@ExtensionApi
 public final class LeaseTable {
     /**
      * The replicated state of a lease.

@@ -1,5 +1,6 @@
 package io.actd.statemachine.operation;
 
+import io.actd.protocol.ExtensionApi;
 import org.jspecify.annotations.Nullable;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -11,6 +12,7 @@ import java.util.function.LongSupplier;
  * <p>A command runs in two steps, so that a rejected one changes nothing: {@link #evaluate} only reads and may reject,
  * and its {@link Effect} writes and cannot.
  */
+@ExtensionApi
 public interface Command extends Operation {
     /** A command whose deletes visit this many keys takes long to apply. */
     int MANY_KEYS = 4096;

@@ -1,5 +1,6 @@
 package io.actd.statemachine.operation;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The effect is defined by a subtype, such as {@link Command} or {@link Query}. Operations are immutable. Their
  * methods reject the request by throwing {@link io.actd.protocol.RequestException}.
  */
+@ExtensionApi
 public interface Operation {
     /** Returns the request as the client sent it. */
     Message request();

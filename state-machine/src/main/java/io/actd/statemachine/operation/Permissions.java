@@ -1,5 +1,6 @@
 package io.actd.statemachine.operation;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
@@ -8,6 +9,7 @@ import io.actd.protocol.RequestException;
  * What one caller may do (spec A-25, A-26). The methods throw {@link RequestException} if the permission is missing or
  * the caller's token is invalid. While authentication is disabled, everything is allowed.
  */
+@ExtensionApi
 public interface Permissions {
     /** Returns the caller's user, who may be anonymous. */
     AuthInfo identity();

@@ -1,8 +1,10 @@
 package io.actd.statemachine.operation;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.environment.MemoryBudgets;
 
 /** An operation that only reads the applied state. */
+@ExtensionApi
 public interface Query extends Operation {
     /**
      * Returns the response, which must be bounded in bytes or deferred. It may run on any thread, and runs again if a

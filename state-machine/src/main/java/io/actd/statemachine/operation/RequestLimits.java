@@ -1,5 +1,7 @@
 package io.actd.statemachine.operation;
 
+import io.actd.protocol.ExtensionApi;
+
 /**
  * Limits on what clients write (spec requests.md).
  *
@@ -7,6 +9,7 @@ package io.actd.statemachine.operation;
  * @param maxTxnOps the limit of spec TX-2
  * @param quotaBytes the effective space quota, as Status reports it; 0 or less for none
  */
+@ExtensionApi
 public record RequestLimits(int maxRequestBytes, int maxTxnOps, long quotaBytes) {
     /** How much a request message may exceed {@code maxRequestBytes}. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;

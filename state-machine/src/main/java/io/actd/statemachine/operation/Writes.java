@@ -1,5 +1,6 @@
 package io.actd.statemachine.operation;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.mvcc.Event;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.function.Consumer;
  * declaration, so a command needs no checks of its own for quotas. An effect that puts a key or grants a lease without
  * declaring it violates an invariant of the state machine.
  */
+@ExtensionApi
 public sealed interface Writes {
     /** For an effect that puts no key and grants no lease. It may delete both. */
     Writes NONE = new Operations(List.of(), 0);

@@ -1,5 +1,6 @@
 package io.actd.statemachine.range;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param reads one for each Range, Put and DeleteRange, in the order in which they run; null if its response has no
  *     key-values
  */
+@ExtensionApi
 public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable Read> reads) {
     /**
      * Up to this {@link ReadCost cost}, a response is built in memory, on a thread that is shared with other requests.

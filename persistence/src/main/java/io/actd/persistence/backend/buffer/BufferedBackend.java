@@ -1,5 +1,6 @@
 package io.actd.persistence.backend.buffer;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.CorruptStoreException;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One writer thread calls {@link #put}, {@link #delete} and {@link #beginFlush}. Reads and {@link Flush#run} may run
  * on any thread. Key and value arrays are retained, not copied, and must not be modified afterwards.
  */
+@ExtensionApi
 public final class BufferedBackend implements AutoCloseable {
     // A read checks `pending`, then `flushing`, then the delegate. A flush reaches the delegate before its buffer is
     // dropped here, so a reader that loads the buffers first and queries the delegate afterwards misses nothing.

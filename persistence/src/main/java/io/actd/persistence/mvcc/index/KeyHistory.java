@@ -3,6 +3,7 @@ package io.actd.persistence.mvcc.index;
 import static io.actd.persistence.backend.Varints.putVarint;
 import static io.actd.persistence.backend.Varints.readVarint;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.revision.KeyChange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A history shares its arrays with later histories of the key: the single writer appends after {@code size}, where
  * no reader of this object looks.
  */
+@ExtensionApi
 public final class KeyHistory {
     /** Seven varints of at most ten bytes. */
     static final int MAX_PACKED_BYTES = 70;

@@ -1,11 +1,13 @@
 package io.actd.persistence.mvcc.index;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 
 /**
  * A key range as in requests (spec store.md). An empty {@code end} selects the single key, the single byte 0 selects
  * everything from {@code key} on, and any other value selects [key, end).
  */
+@ExtensionApi
 public record KeyRange(ByteString key, ByteString end) {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
 

@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc.index;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.index.KeyNode.Branch;
 import io.actd.persistence.mvcc.index.KeyNode.Leaf;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A live view of the index keys in [from, to). It retains no old version of the index, so later changes and compactions
  * may be visible.
  */
+@ExtensionApi
 public final class KeySlice {
     private final KeyIndex index;
     private final byte[] from;

@@ -1,11 +1,13 @@
 package io.actd.persistence.mvcc.read;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.index.KeyHistory;
 import io.actd.persistence.mvcc.index.ReadRevision;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The revisions and lengths of the records that a read needs, in the order of its result. */
+@ExtensionApi
 public final class RangeSelection {
     // Element 2i is the main revision. Element 2i + 1 has the length in its upper half, and the sub revision below.
     private long[] words = new long[2];

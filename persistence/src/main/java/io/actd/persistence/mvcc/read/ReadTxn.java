@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc.read;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.ReadRevision;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @see StoreReader#read
  * @see StoreReader#optimisticRead
  */
+@ExtensionApi
 public final class ReadTxn implements AutoCloseable {
     final StoreReader reader;
     final long oldestRevision;

@@ -1,11 +1,13 @@
 package io.actd.persistence.mvcc.revision;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 
 /**
  * Follows the changes to the keys of a store. A write calls it on the writer thread, before the key index has the
  * change.
  */
+@ExtensionApi
 public interface WriteListener {
     /** Reports that a key is about to get a value of this length. */
     void onPut(ByteString key, int valueBytes);
