@@ -117,6 +117,8 @@
     <excluded.tags>slow,nightly</excluded.tags>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
     <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
+    <!-- The JVM's default. bin/actd lowers it for the sake of the second compiler. -->
+    <test.member.args>-XX:Tier3InvocationThreshold=200</test.member.args>
     <!-- JVMs of tests spend much of their time on touching new memory. -->
     <test.startup.args>-XX:+UseTransparentHugePages</test.startup.args>
     <!-- Pekko's test kit waits 3 to 10 seconds by default, which a busy machine exceeds. -->
@@ -734,7 +736,7 @@
             <argLine>${test.args}</argLine>
             <environmentVariables>
               <ACTD_NO_REBUILD>1</ACTD_NO_REBUILD>
-              <ACTD_JAVA_OPTS>${test.jit.args}</ACTD_JAVA_OPTS>
+              <ACTD_JAVA_OPTS>${test.jit.args} ${test.member.args}</ACTD_JAVA_OPTS>
             </environmentVariables>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <forkCount>${module.forks}</forkCount>
@@ -883,7 +885,7 @@
           <argLine>${test.args}</argLine>
           <environmentVariables>
             <ACTD_NO_REBUILD>1</ACTD_NO_REBUILD>
-            <ACTD_JAVA_OPTS>${test.jit.args}</ACTD_JAVA_OPTS>
+            <ACTD_JAVA_OPTS>${test.jit.args} ${test.member.args}</ACTD_JAVA_OPTS>
           </environmentVariables>
           <excludedGroups>${excluded.tags}</excludedGroups>
           <forkCount>${module.forks}</forkCount>
