@@ -19,7 +19,7 @@ import io.actd.extensions.timetravel.TimeTravelExtension;
 import io.actd.statemachine.StateExtension;
 import java.util.List;
 
-/** The features that actd has beyond etcd. To remove one, delete its line here and its package. */
+/** The features that actd has beyond etcd. To remove one, delete its line here and its folder. */
 public final class Extensions {
     /** The extensions, in the order in which their listeners and apply steps run. */
     public static final List<Extension> ALL = List.of(
