@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import com.google.protobuf.Empty;
 import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.HttpAccess;
@@ -25,6 +24,7 @@ import java.net.http.WebSocketHandshakeException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -329,7 +329,8 @@ class HttpEndpointsTest {
         var names = new String(responses.next().toByteArray(), StandardCharsets.ISO_8859_1);
         assertTrue(names.contains("etcdserverpb.KV") && names.contains("grpc.health.v1.Health"), names);
         for (var file : List.of("quota.proto", "options.proto", "google/protobuf/descriptor.proto")) {
-            requests.onNext(Empty.parseFrom(("\032" + (char) file.length() + file).getBytes(StandardCharsets.UTF_8))); // file_by_filename
+            requests.onNext(Empty.parseFrom(
+                    ("\032" + (char) file.length() + file).getBytes(StandardCharsets.UTF_8))); // file_by_filename
             var descriptor = new String(responses.next().toByteArray(), StandardCharsets.ISO_8859_1);
             assertTrue(descriptor.contains(file.startsWith("google") ? "FieldOptions" : "actdpb"), file);
         }

@@ -1,12 +1,12 @@
 package io.actd.node;
 
+import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.TerminalText;
 import io.actd.node.config.ConfigValidator;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.node.discovery.DiscoveryException;
 import io.actd.node.flag.CommandLine;
-import io.actd.extensions.api.ConfigException;
 import io.actd.node.flag.ConfigFile;
 import io.actd.node.flag.EnvironmentVariables;
 import io.actd.node.flag.FlagTable;

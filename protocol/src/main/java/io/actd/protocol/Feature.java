@@ -1,9 +1,9 @@
 package io.actd.protocol;
 
-import java.util.Map;
-import java.util.EnumMap;
-import io.actd.protocol.option.Options;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.option.Options;
+import java.util.EnumMap;
+import java.util.Map;
 
 /**
  * Behavior that a cluster enables only when all members support it: a new kind of replicated command, a changed effect

@@ -1,11 +1,11 @@
 package io.actd.requests;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.RequestId;
 import io.actd.protocol.api.TxnRequest;
@@ -357,8 +357,7 @@ public final class Call implements Requester {
         if (caller.credentials() instanceof Caller.Credentials.Presented presented
                 && !identity.user().isEmpty()) {
             root.client = new Client(Client.Kind.USER, identity.user());
-            boolean mayLast =
-                    clientKind() == Operation.Kind.LOCK || root.operation instanceof StreamOperation;
+            boolean mayLast = clientKind() == Operation.Kind.LOCK || root.operation instanceof StreamOperation;
             if (mayLast && root.owner == null) root.owner = CallOwner.of(identity, presented, auth);
         }
     }

@@ -1,7 +1,7 @@
 package io.actd.requests;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.requests.scheduler.Flow;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.actd.requests;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
 import io.actd.actors.dispatch.EventLoop;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.PutMetadata;
 import io.actd.requests.memory.ClientMemory;
 import io.actd.statemachine.operation.AuthInfo;

@@ -8,7 +8,6 @@ import io.actd.actors.health.FitnessPolicy;
 import io.actd.actors.member.MemberApi;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
-import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.requests.FailoverPolicy.Kind;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Consistency;
@@ -238,7 +237,9 @@ final class Failover {
             case FULL_DISK, FULL_HEAP -> needsLog(call) || !policy.kind().isOperatorRequest();
             // The member still follows the leader, so an operator's command is worth an attempt.
             case NO_ROOM_FOR_SNAPSHOT, LOW_HEAP, QUOTA ->
-                !forwarded && call.flow().priority() != Priority.ADMIN && !policy.kind().isOperatorRequest();
+                !forwarded
+                        && call.flow().priority() != Priority.ADMIN
+                        && !policy.kind().isOperatorRequest();
             case CUT_OFF -> needsLog(call) && !hasJustFoundLeader;
             case FAR_BEHIND, STALLED -> !forwarded && needsLog(call);
             default -> false;

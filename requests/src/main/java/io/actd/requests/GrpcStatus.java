@@ -1,8 +1,8 @@
 package io.actd.requests;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.base.CaseFormat;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Pushback;
 import io.grpc.Status;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.actd.requests;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
+import io.actd.protocol.ExtensionApi;
 import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletionStage;
 

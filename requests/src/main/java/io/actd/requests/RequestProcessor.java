@@ -1,6 +1,5 @@
 package io.actd.requests;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.api.Fitness;
@@ -8,6 +7,7 @@ import io.actd.actors.dispatch.EventLoop;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.scheduler.Client;
 import io.actd.requests.scheduler.Requester;

@@ -1,9 +1,9 @@
 package io.actd.requests;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

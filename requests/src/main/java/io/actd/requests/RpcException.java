@@ -1,11 +1,11 @@
 package io.actd.requests;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.DamagedRecordException;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.requests.scheduler.OverloadException;
 import java.time.Duration;

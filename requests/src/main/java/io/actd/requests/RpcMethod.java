@@ -1,11 +1,11 @@
 package io.actd.requests;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.base.CaseFormat;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.actd.protocol.ExtensionApi;
 import io.actd.statemachine.operation.Operation;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.io.InputStream;

@@ -194,7 +194,8 @@ final class AppliedState implements State {
     }
 
     /** Runs the steps from this position on, each around the next, and the command inside the last. */
-    private Result applyFrom(int step, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> last) {
+    private Result applyFrom(
+            int step, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> last) {
         if (step == steps.size()) return last.apply(entry);
         return steps.get(step).apply(this, entry, command, passed -> applyFrom(step + 1, passed, command, last));
     }

@@ -26,7 +26,8 @@ public interface ApplyStep {
      *     nothing
      * @throws io.actd.protocol.RequestException to reject the command
      */
-    default Result apply(State state, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> next) {
+    default Result apply(
+            State state, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> next) {
         return next.apply(entry);
     }
 

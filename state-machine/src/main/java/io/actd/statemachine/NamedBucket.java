@@ -1,7 +1,7 @@
 package io.actd.statemachine;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.Bucket;
+import io.actd.protocol.ExtensionApi;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.actd.statemachine;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.revision.WriteListener;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.State;

@@ -1,9 +1,9 @@
 package io.actd.statemachine;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
+import io.actd.protocol.ExtensionApi;
 import io.actd.raft.Membership;
 import io.actd.statemachine.alarm.AlarmTable;
 import io.actd.statemachine.alarm.ExemptUsage;

@@ -1,7 +1,7 @@
 package io.actd.actors.api;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.raft.Entry;

@@ -1,6 +1,5 @@
 package io.actd.actors.member;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
@@ -15,6 +14,7 @@ import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.identity.DiskIdentity;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.extension.MemberStatus;
 import java.util.List;
 import java.util.Set;

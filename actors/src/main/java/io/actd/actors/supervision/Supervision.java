@@ -1,7 +1,7 @@
 package io.actd.actors.supervision;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.ExtensionApi;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;

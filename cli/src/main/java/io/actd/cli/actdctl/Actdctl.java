@@ -2,60 +2,49 @@ package io.actd.cli.actdctl;
 
 import static picocli.CommandLine.ScopeType.INHERIT;
 
-import io.actd.extensions.timetravel.tool.ChangesCommand;
-import io.actd.cli.actdctl.lease.LockCommand;
-import io.actd.cli.actdctl.cluster.MoveLeaderCommand;
+import io.actd.cli.actdctl.auth.AuthCommands;
+import io.actd.cli.actdctl.auth.RoleCommands;
+import io.actd.cli.actdctl.auth.UserCommands;
+import io.actd.cli.actdctl.cluster.AlarmCommands;
 import io.actd.cli.actdctl.cluster.DefragCommand;
+import io.actd.cli.actdctl.cluster.EndpointCommands;
+import io.actd.cli.actdctl.cluster.MemberCommands;
+import io.actd.cli.actdctl.cluster.MoveLeaderCommand;
+import io.actd.cli.actdctl.cluster.SnapshotCommands;
+import io.actd.cli.actdctl.kv.CompactionCommand;
+import io.actd.cli.actdctl.kv.DelCommand;
+import io.actd.cli.actdctl.kv.GetCommand;
 import io.actd.cli.actdctl.kv.PutCommand;
 import io.actd.cli.actdctl.kv.TxnCommand;
-import io.actd.cli.actdctl.cluster.EndpointCommands;
-import io.actd.extensions.timetravel.tool.UndoCommand;
-import io.actd.cli.actdctl.cluster.MemberCommands;
-import io.actd.cli.actdctl.kv.CompactionCommand;
-import io.actd.extensions.backup.tool.BackupCommands;
-import io.actd.extensions.registry.tool.ServiceCommands;
-import io.actd.extensions.quota.tool.UsageCommand;
-import io.actd.extensions.managed.tool.ClusterCommands;
-import io.actd.cli.actdctl.kv.DelCommand;
-import io.actd.cli.actdctl.auth.UserCommands;
-import io.actd.cli.actdctl.lease.ElectCommand;
-import io.actd.cli.actdctl.cluster.AlarmCommands;
-import io.actd.extensions.timetravel.tool.DiffCommand;
 import io.actd.cli.actdctl.kv.WatchCommand;
-import io.actd.cli.actdctl.auth.AuthCommands;
-import io.actd.extensions.timeline.tool.TopCommand;
-import io.actd.extensions.api.tool.RawArguments;
-import io.actd.extensions.timetravel.tool.HistoryCommand;
-import io.actd.extensions.api.tool.GlobalFlags;
-import io.actd.extensions.standby.tool.StandbyCommands;
-import io.actd.cli.actdctl.kv.GetCommand;
-import io.actd.cli.actdctl.cluster.SnapshotCommands;
-import io.actd.extensions.doctor.tool.DoctorCommand;
-import io.actd.extensions.quota.tool.QuotaCommands;
+import io.actd.cli.actdctl.lease.ElectCommand;
 import io.actd.cli.actdctl.lease.LeaseCommands;
-import io.actd.cli.actdctl.auth.RoleCommands;
+import io.actd.cli.actdctl.lease.LockCommand;
+import io.actd.extensions.api.ConfigException;
+import io.actd.extensions.api.Url;
 import io.actd.extensions.api.tool.CommandException;
-import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.CommandParser;
 import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.extensions.api.tool.CompletionCommand;
+import io.actd.extensions.api.tool.GlobalFlags;
 import io.actd.extensions.api.tool.HelpCommand;
 import io.actd.extensions.api.tool.ManCommand;
+import io.actd.extensions.api.tool.RawArguments;
 import io.actd.extensions.api.tool.VersionCommand;
-import io.actd.extensions.api.Url;
-import io.actd.grpc.client.RpcClient;
-import io.actd.grpc.client.TlsOptions;
+import io.actd.extensions.backup.tool.BackupCommands;
+import io.actd.extensions.doctor.tool.DoctorCommand;
+import io.actd.extensions.managed.tool.ClusterCommands;
+import io.actd.extensions.quota.tool.QuotaCommands;
+import io.actd.extensions.quota.tool.UsageCommand;
+import io.actd.extensions.registry.tool.ServiceCommands;
+import io.actd.extensions.standby.tool.StandbyCommands;
+import io.actd.extensions.timeline.tool.TopCommand;
+import io.actd.extensions.timetravel.tool.ChangesCommand;
+import io.actd.extensions.timetravel.tool.DiffCommand;
+import io.actd.extensions.timetravel.tool.HistoryCommand;
+import io.actd.extensions.timetravel.tool.UndoCommand;
 import io.actd.node.config.SrvRecords;
-import io.actd.extensions.api.ConfigException;
-import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -63,11 +52,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 
 /** The {@code actdctl} entry point and the list of its commands (spec ctl.md §1.1). */
 @Command(
@@ -180,7 +167,6 @@ public final class Actdctl extends GlobalFlags {
         }
         return code;
     }
-
 
     @Override
     protected List<String> discoverEndpoints(String name, String domain) {

@@ -1,13 +1,12 @@
 package io.actd.cli.actdutl;
 
-import io.actd.extensions.backup.tool.OfflineBackupCommands;
-import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.extensions.api.tool.CompletionCommand;
 import io.actd.extensions.api.tool.HelpCommand;
 import io.actd.extensions.api.tool.ManCommand;
 import io.actd.extensions.api.tool.VersionCommand;
+import io.actd.extensions.backup.tool.OfflineBackupCommands;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

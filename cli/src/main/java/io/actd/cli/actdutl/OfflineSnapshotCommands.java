@@ -1,7 +1,7 @@
 package io.actd.cli.actdutl;
 
-import io.actd.extensions.api.restore.Restorer;
 import io.actd.extensions.api.restore.NewMemberOptions;
+import io.actd.extensions.api.restore.Restorer;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.LocalCommand;

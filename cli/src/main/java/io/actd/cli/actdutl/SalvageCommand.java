@@ -1,9 +1,9 @@
 package io.actd.cli.actdutl;
 
-import io.actd.extensions.api.restore.DataDirBuilder;
-import io.actd.extensions.api.restore.InitialMembers;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import io.actd.extensions.api.restore.DataDirBuilder;
+import io.actd.extensions.api.restore.InitialMembers;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.LocalCommand;
 import io.actd.persistence.wal.WalMetadata;

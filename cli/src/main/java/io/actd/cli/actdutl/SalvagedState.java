@@ -2,9 +2,9 @@ package io.actd.cli.actdutl;
 
 import static io.actd.extensions.api.restore.DataDirBuilder.ENVIRONMENT;
 
-import io.actd.extensions.api.restore.OfflineState;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.restore.OfflineState;
 import io.actd.extensions.api.tool.ProgressBar;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.buffer.BufferedBackend;

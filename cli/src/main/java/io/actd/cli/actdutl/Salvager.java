@@ -2,11 +2,11 @@ package io.actd.cli.actdutl;
 
 import static io.actd.extensions.api.restore.DataDirBuilder.ENVIRONMENT;
 
-import io.actd.extensions.api.restore.NewMember;
-import io.actd.extensions.api.restore.DataDirBuilder;
-import io.actd.extensions.api.restore.InitialMembers;
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.restore.DataDirBuilder;
+import io.actd.extensions.api.restore.InitialMembers;
+import io.actd.extensions.api.restore.NewMember;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;

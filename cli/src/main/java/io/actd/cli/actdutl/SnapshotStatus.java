@@ -1,8 +1,8 @@
 package io.actd.cli.actdutl;
 
+import com.google.common.hash.Hashing;
 import io.actd.extensions.api.restore.StoreFile;
 import io.actd.extensions.api.tool.LocalCommand;
-import com.google.common.hash.Hashing;
 import io.actd.extensions.api.tool.ProgressBar;
 import io.actd.extensions.api.tool.Table;
 import io.actd.persistence.mvcc.revision.RevisionKeys;

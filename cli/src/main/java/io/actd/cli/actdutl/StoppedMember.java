@@ -1,7 +1,7 @@
 package io.actd.cli.actdutl;
 
-import io.actd.extensions.api.restore.DataDirBuilder;
 import com.google.common.io.Closer;
+import io.actd.extensions.api.restore.DataDirBuilder;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.split.BackendFactory;

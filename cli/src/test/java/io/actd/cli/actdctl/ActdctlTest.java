@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.cli.actdctl.lease.LockCommand;
-import io.actd.cli.actdctl.Times;
-import io.actd.extensions.api.tool.RawArguments;
 import com.google.protobuf.ByteString;
+import io.actd.cli.actdctl.lease.LockCommand;
+import io.actd.extensions.api.tool.RawArguments;
 import io.actd.node.Actd;
 import io.actd.testkit.SrvServer;
 import java.io.ByteArrayOutputStream;
@@ -161,9 +160,7 @@ class ActdctlTest {
         for (var value : List.of("one", "two", "three")) tool.run("put", "versioned", value);
         assertEquals(
                 "version 3\nthree\nversion 2\ntwo\nversion 1\none\n",
-                tool.run("history", "versioned")
-                        .out()
-                        .replaceAll("revision [0-9]+, (.*), " + Times.TIME, "$1"));
+                tool.run("history", "versioned").out().replaceAll("revision [0-9]+, (.*), " + Times.TIME, "$1"));
     }
 
     @Test

@@ -1,25 +1,9 @@
 package io.actd.cli.actdctl;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.AfterEachCallback;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateResponse;
-import io.actd.protocol.api.KVGrpc;
-import io.actd.protocol.api.LeaseGrantResponse;
-import io.actd.protocol.api.LeaseGrpc;
-import io.actd.protocol.api.LeaseKeepAliveResponse;
-import io.actd.protocol.api.RangeResponse;
-import io.actd.protocol.api.WatchGrpc;
-import io.actd.protocol.api.WatchResponse;
-import io.actd.protocol.extension.ExtensionGrpc;
-import io.actd.protocol.extension.ReadLogResponse;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -30,16 +14,13 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** A gRPC server that gives prepared responses. It stops after each test. */
 public final class ScriptedServer implements AfterEachCallback {

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.extensions.Extensions;
 import io.actd.extensions.api.restore.DataDirBuilder;
 import io.actd.extensions.api.restore.InitialMembers;
 import io.actd.extensions.api.tool.CommandRunner;
-import io.actd.extensions.Extensions;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.backend.split.BackendFactory;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.extensions.api.restore.DataDirBuilder;
 import io.actd.extensions.Extensions;
+import io.actd.extensions.api.restore.DataDirBuilder;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.ResponseHeader;

@@ -10,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.actd.extensions.api.restore.DataDirBuilder;
-import io.actd.extensions.api.restore.OfflineState;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Maps;
@@ -20,6 +18,8 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.restore.DataDirBuilder;
+import io.actd.extensions.api.restore.OfflineState;
 import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.node.Actd;
 import io.actd.persistence.backend.buffer.BufferedBackend;

@@ -1,16 +1,12 @@
 package io.actd.client;
 
-import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.actd.protocol.option.Options;
 import io.actd.protocol.RequestId;
-import io.actd.protocol.api.KVGrpc;
-import io.actd.protocol.api.LeaseGrpc;
-import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.option.Options;
 import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;

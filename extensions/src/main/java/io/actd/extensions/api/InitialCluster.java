@@ -1,17 +1,11 @@
 package io.actd.extensions.api;
 
-import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The cluster to bootstrap or join, as given by {@code --initial-cluster}. Validation errors use etcd's messages. */

@@ -1,19 +1,19 @@
 package io.actd.extensions.audit;
 
-import io.actd.protocol.option.Options;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.option.Options;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Writes the audited fields of a request. Only the fields with the option {@code audited} are recorded, so that a new field cannot leak a value or a password.
+ * Writes the audited fields of a request. Only the fields with the option {@code audited} are recorded, so that a new
+ * field cannot leak a value or a password.
  */
 public final class AuditedFields {
     private static final ByteString MAX_BYTE = ByteString.copyFrom(new byte[] {-1});

@@ -3,7 +3,18 @@
  * The backup itself runs in {@code actdctl backup run}.
  */
 @NullMarked
-@UsesInternals({CommandPayload.class, Compressor.class, Entry.class, Payload.class, Platform.class, StateMachine.class, StoreBuilder.class, Wal.class, WalEntryReader.class, WalExtension.class})
+@UsesInternals({
+    CommandPayload.class,
+    Compressor.class,
+    Entry.class,
+    Payload.class,
+    Platform.class,
+    StateMachine.class,
+    StoreBuilder.class,
+    Wal.class,
+    WalEntryReader.class,
+    WalExtension.class
+})
 package io.actd.extensions.backup;
 
 import io.actd.statemachine.StateMachine;

@@ -15,7 +15,37 @@
  * </pre>
  */
 @NullMarked
-@UsesInternals({AutomaticChange.class, ClusterChange.class, ClusterCommands.class, ClusterDescription.class, ClusterInfoService.class, CommandPayload.class, ConfChangeRules.class, DuplicateBootstrapDetector.class, Incarnation.class, InternalCommand.class, JoinRules.class, Joining.class, LocalMember.class, MemberChange.class, MemberConfig.class, MemberIds.class, MemberList.class, MemberRemovedException.class, Membership.class, MembershipController.class, MembershipMode.class, PeerIncarnations.class, ReadApi.class, ResponseCallback.class, RunningRules.class, StartContext.class, StartProtocol.class, StatusExchange.class, TransferReason.class})
+@UsesInternals({
+    AutomaticChange.class,
+    ClusterChange.class,
+    ClusterCommands.class,
+    ClusterDescription.class,
+    ClusterInfoService.class,
+    CommandPayload.class,
+    ConfChangeRules.class,
+    DuplicateBootstrapDetector.class,
+    Incarnation.class,
+    InternalCommand.class,
+    JoinRules.class,
+    Joining.class,
+    LocalMember.class,
+    MemberChange.class,
+    MemberConfig.class,
+    MemberIds.class,
+    MemberList.class,
+    MemberRemovedException.class,
+    Membership.class,
+    MembershipController.class,
+    MembershipMode.class,
+    PeerIncarnations.class,
+    ReadApi.class,
+    ResponseCallback.class,
+    RunningRules.class,
+    StartContext.class,
+    StartProtocol.class,
+    StatusExchange.class,
+    TransferReason.class
+})
 package io.actd.extensions.managed;
 
 import io.actd.actors.bootstrap.MembershipMode;

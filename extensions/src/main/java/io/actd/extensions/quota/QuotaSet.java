@@ -23,8 +23,7 @@ record QuotaSet(QuotaSetRequest request) implements Command, RootOperation {
 
     @Override
     public Policy policy() {
-        return Policy.write(
-                Priority.ADMIN, Kind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+        return Policy.write(Priority.ADMIN, Kind.ADMIN, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT);
     }
 
     @Override

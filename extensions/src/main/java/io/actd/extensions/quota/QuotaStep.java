@@ -45,7 +45,8 @@ final class QuotaStep implements ApplyStep {
      * that it keeps for retries to the size in the entry. That limit is only meant for tenants.
      */
     @Override
-    public Result apply(State state, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> next) {
+    public Result apply(
+            State state, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> next) {
         if (!entry.hasQuotaDefaults() || entry.getClientRequestId().isEmpty() || tenant(state, entry) != null) {
             return next.apply(entry);
         }

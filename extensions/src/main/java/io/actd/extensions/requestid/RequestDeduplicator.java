@@ -35,7 +35,8 @@ final class RequestDeduplicator implements ApplyStep {
     }
 
     @Override
-    public Result apply(State state, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> next) {
+    public Result apply(
+            State state, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Result> next) {
         if (entry.getClientRequestId().isEmpty()) return next.apply(entry);
         var table = RequestTable.of(state);
         var fingerprint = RequestFingerprint.parse(entry.getClientRequestId());

@@ -1,12 +1,9 @@
 package io.actd.extensions.requestid;
 
-import io.actd.statemachine.operation.Command;
-import io.actd.protocol.option.Options;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.index.ReadRevision;
@@ -14,13 +11,10 @@ import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
-import io.actd.protocol.api.DeleteRangeResponse;
-import io.actd.protocol.api.LeaseGrantResponse;
-import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.TxnResponse;
-import io.actd.protocol.extension.UndoResponse;
+import io.actd.protocol.option.Options;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation.Result;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.DeferredResponse;

@@ -1,13 +1,11 @@
 package io.actd.extensions.standby;
 
-import io.actd.statemachine.operation.Operation.Kind;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
-import io.actd.protocol.api.SnapshotRequest;
-import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.requests.Call;
 import io.actd.statemachine.operation.Operation.Idempotence;
+import io.actd.statemachine.operation.Operation.Kind;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.util.Objects;
 

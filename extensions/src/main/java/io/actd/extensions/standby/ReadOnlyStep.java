@@ -1,6 +1,5 @@
 package io.actd.extensions.standby;
 
-import io.actd.statemachine.operation.Command;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -8,6 +7,7 @@ import io.actd.protocol.api.InternalRaftRequest.CommandCase;
 import io.actd.protocol.api.LeaseCheckpointResponse;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.statemachine.ApplyStep;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.State;
 import java.util.EnumSet;
@@ -33,7 +33,10 @@ final class ReadOnlyStep implements ApplyStep {
 
     @Override
     public Operation.Result apply(
-            State state, InternalRaftRequest entry, Command command, Function<InternalRaftRequest, Operation.Result> next) {
+            State state,
+            InternalRaftRequest entry,
+            Command command,
+            Function<InternalRaftRequest, Operation.Result> next) {
         var standby = StandbyTable.of(state).state();
         if (StandbyTable.acceptsWrites(standby.getPhase()) || ALLOWED.contains(entry.getCommandCase())) {
             return next.apply(entry);

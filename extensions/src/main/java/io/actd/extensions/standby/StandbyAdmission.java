@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestException;
-import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AuthStatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.extension.StandbyState.Phase;
@@ -18,12 +17,11 @@ import io.actd.requests.auth.Authenticate;
 import io.actd.requests.cluster.StatusReport;
 import io.actd.requests.maintenance.PhysicalCompact;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.Operation.Kind;
 import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Operation.Idempotence;
+import io.actd.statemachine.operation.Operation.Kind;
 import io.actd.statemachine.operation.Operation.Priority;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +52,9 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
         };
     }
 
-    /** Raising an alarm is no maintenance. A standby must not accept a fence, because its source would go on writing. */
+    /**
+     * Raising an alarm is no maintenance. A standby must not accept a fence, because its source would go on writing.
+     */
     private static boolean isMaintenance(Call call) {
         return call.clientKind() == Kind.MAINTENANCE;
     }

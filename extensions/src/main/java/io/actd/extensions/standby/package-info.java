@@ -22,7 +22,45 @@
  * {@code SourceTransport}.
  */
 @NullMarked
-@UsesInternals({AuthTable.class, Authenticate.class, Backend.class, BackendClosedException.class, BackendFactory.class, BoltFile.class, Channels.class, Compact.class, DeleteRange.class, Disk.class, DiskIdentity.class, DiskSpace.class, HealthRead.class, Incarnation.class, InternalCommand.class, KeyValueDecoder.class, LeaseKeepAlive.class, LeaseQuery.class, LeaseRevoke.class, LogMemory.class, MemberConfig.class, PhysicalCompact.class, ReadRevision.class, ResponseCallback.class, RevisionEvents.class, RevisionJumps.class, RevisionKeys.class, RevisionRecords.class, SplitBackend.class, StatusReport.class, StorageEngine.class, StoreBuilder.class, StoreDirectories.class, TlsOptions.class, UncheckedIo.class, Wal.class, WalTail.class})
+@UsesInternals({
+    AuthTable.class,
+    Authenticate.class,
+    Backend.class,
+    BackendClosedException.class,
+    BackendFactory.class,
+    BoltFile.class,
+    Channels.class,
+    Compact.class,
+    DeleteRange.class,
+    Disk.class,
+    DiskIdentity.class,
+    DiskSpace.class,
+    HealthRead.class,
+    Incarnation.class,
+    InternalCommand.class,
+    KeyValueDecoder.class,
+    LeaseKeepAlive.class,
+    LeaseQuery.class,
+    LeaseRevoke.class,
+    LogMemory.class,
+    MemberConfig.class,
+    PhysicalCompact.class,
+    ReadRevision.class,
+    ResponseCallback.class,
+    RevisionEvents.class,
+    RevisionJumps.class,
+    RevisionKeys.class,
+    RevisionRecords.class,
+    SplitBackend.class,
+    StatusReport.class,
+    StorageEngine.class,
+    StoreBuilder.class,
+    StoreDirectories.class,
+    TlsOptions.class,
+    UncheckedIo.class,
+    Wal.class,
+    WalTail.class
+})
 package io.actd.extensions.standby;
 
 import io.actd.grpc.client.Channels;

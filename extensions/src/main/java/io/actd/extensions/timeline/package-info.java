@@ -10,7 +10,24 @@
  * </pre>
  */
 @NullMarked
-@UsesInternals({CallTimes.class, Client.class, CommandPayload.class, ConfChanges.class, Entry.class, Flow.class, HistogramBuckets.class, MemberConfig.class, MemberIds.class, PeerConnections.class, Problem.class, RaftStatus.class, ReadApi.class, SpaceMonitor.class, StoreDamage.class, TransferReason.class})
+@UsesInternals({
+    CallTimes.class,
+    Client.class,
+    CommandPayload.class,
+    ConfChanges.class,
+    Entry.class,
+    Flow.class,
+    HistogramBuckets.class,
+    MemberConfig.class,
+    MemberIds.class,
+    PeerConnections.class,
+    Problem.class,
+    RaftStatus.class,
+    ReadApi.class,
+    SpaceMonitor.class,
+    StoreDamage.class,
+    TransferReason.class
+})
 package io.actd.extensions.timeline;
 
 import io.actd.statemachine.cluster.ConfChanges;

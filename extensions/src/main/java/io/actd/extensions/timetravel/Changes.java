@@ -1,7 +1,7 @@
 package io.actd.extensions.timetravel;
 
-import io.actd.extensions.api.Prefixes;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.Prefixes;
 import io.actd.extensions.timetravel.RangeHistory.Position;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
@@ -33,8 +33,7 @@ public record Changes(ChangesRequest request) implements Query {
 
     /** Returns the policy of all reads of history. */
     static Policy policy(boolean serializable) {
-        return Policy.read(
-                Priority.BULK, Kind.READ, Feature.EXTENSIONS, Consistency.of(serializable), ServedBy.VOTERS);
+        return Policy.read(Priority.BULK, Kind.READ, Feature.EXTENSIONS, Consistency.of(serializable), ServedBy.VOTERS);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.actd.extensions.timetravel;
 
-import io.actd.extensions.api.Prefixes;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.Prefixes;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.KeyHistory;
 import io.actd.persistence.mvcc.index.KeyRange;

@@ -1,6 +1,5 @@
 package io.actd.extensions.timetravel;
 
-import io.actd.protocol.extension.UndoResponse;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.WriteTxn;
 import io.actd.persistence.mvcc.index.KeyRange;
@@ -10,6 +9,7 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.alarm.AlarmTable;
 import io.actd.statemachine.kv.Put;
@@ -35,8 +35,7 @@ public record Undo(UndoRequest request) implements Command {
      */
     @Override
     public Policy policy() {
-        return Policy.write(
-                        Priority.BULK, Kind.WRITE, Feature.EXTENSIONS, BlockedBy.CORRUPT, Idempotence.DEDUPLICATED)
+        return Policy.write(Priority.BULK, Kind.WRITE, Feature.EXTENSIONS, BlockedBy.CORRUPT, Idempotence.DEDUPLICATED)
                 .with(Consistency.LINEARIZABLE);
     }
 

@@ -5,22 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import java.util.Optional;
-import com.google.protobuf.Message;
-import com.google.protobuf.Descriptors.MethodDescriptor;
-import io.actd.protocol.option.Options;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
 import io.actd.node.flag.FlagValues;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.option.Options;
 import io.actd.requests.RpcMethod;
 import io.actd.statemachine.Commands;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.InternalCommand;
 import io.actd.statemachine.operation.Operation.Idempotence;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.cli.actdutl.ActdutlRunner;
-import io.actd.cli.actdctl.TestServer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.actd.cli.actdctl.TestServer;
+import io.actd.cli.actdutl.ActdutlRunner;
 import io.actd.node.Actd;
 import io.actd.testkit.ReleaseFixture;
 import java.io.IOException;

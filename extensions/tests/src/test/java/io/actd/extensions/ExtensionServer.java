@@ -2,13 +2,13 @@ package io.actd.extensions;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.actd.extensions.api.Flags;
-import io.actd.extensions.api.MemberSetup;
-import io.actd.extensions.api.Extension;
-import io.actd.extensions.api.NodeStatus;
-import io.actd.extensions.api.OpenedMember;
 import com.google.common.base.Splitter;
 import com.google.common.io.Resources;
+import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.Flags;
+import io.actd.extensions.api.MemberSetup;
+import io.actd.extensions.api.NodeStatus;
+import io.actd.extensions.api.OpenedMember;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.protocol.GoDuration;

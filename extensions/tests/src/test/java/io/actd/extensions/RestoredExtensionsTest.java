@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdctl.ActdctlRunner;
-import io.actd.extensions.backup.tool.ContinuousBackup;
-import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdctl.TestServer;
+import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.backup.tool.ContinuousBackup;
 import io.actd.node.Actd;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.statemachine.NamedBucket;

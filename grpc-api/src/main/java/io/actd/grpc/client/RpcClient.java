@@ -1,8 +1,8 @@
 package io.actd.grpc.client;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.base.Throwables;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.ServerUrl;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;

@@ -1,7 +1,7 @@
 package io.actd.grpc.client;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.TlsErrors;
 import io.grpc.Status;
 import io.grpc.Status.Code;

@@ -2,10 +2,10 @@ package io.actd.grpc.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.primitives.Doubles;
 import io.actd.grpc.metrics.ApiMetrics.Format;
 import io.actd.persistence.environment.UncheckedIo;
+import io.actd.protocol.ExtensionApi;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;

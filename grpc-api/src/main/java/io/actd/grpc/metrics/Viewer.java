@@ -1,7 +1,7 @@
 package io.actd.grpc.metrics;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.statemachine.operation.Permissions;
 import org.jspecify.annotations.Nullable;

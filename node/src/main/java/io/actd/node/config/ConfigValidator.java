@@ -1,9 +1,9 @@
 package io.actd.node.config;
 
 import io.actd.actors.peer.PeerMessage;
+import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.TerminalText;
 import io.actd.extensions.api.Url;
-import io.actd.extensions.api.ConfigException;
 import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.Flag;
 import io.actd.node.flag.FlagValues;

@@ -1,8 +1,8 @@
 package io.actd.node.config;
 
+import io.actd.extensions.api.ConfigException;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
-import io.actd.extensions.api.ConfigException;
 import io.actd.node.flag.FlagValues;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,22 +1,18 @@
 package io.actd.node.config;
 
-import io.actd.extensions.api.InitialCluster;
 import io.actd.actors.bootstrap.ManualMode;
 import io.actd.actors.bootstrap.MembershipMode;
 import io.actd.actors.bootstrap.StartFlags;
 import io.actd.extensions.api.BadValueException;
-import io.actd.extensions.api.Url;
 import io.actd.extensions.api.ConfigException;
+import io.actd.extensions.api.InitialCluster;
+import io.actd.extensions.api.Url;
 import io.actd.persistence.identity.MarkerFile;
-import io.actd.persistence.identity.MemberIds;
-import io.actd.protocol.api.Member;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;

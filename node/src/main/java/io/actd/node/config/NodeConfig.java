@@ -1,14 +1,14 @@
 package io.actd.node.config;
 
 import io.actd.actors.member.MemberConfig;
+import io.actd.extensions.Extensions;
 import io.actd.extensions.api.AutoJoin;
+import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.Extension;
 import io.actd.extensions.api.Url;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiExtensions;
-import io.actd.extensions.Extensions;
 import io.actd.node.flag.CommandLine;
-import io.actd.extensions.api.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;

@@ -1,7 +1,7 @@
 package io.actd.node.config;
 
-import io.actd.extensions.api.KeyFileReport;
 import io.actd.extensions.api.ConfigException;
+import io.actd.extensions.api.KeyFileReport;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.tls.CipherSuites;
 import io.actd.node.tls.TlsSettings;

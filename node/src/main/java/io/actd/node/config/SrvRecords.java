@@ -1,8 +1,8 @@
 package io.actd.node.config;
 
 import io.actd.extensions.api.BadValueException;
-import io.actd.extensions.api.Url;
 import io.actd.extensions.api.ConfigException;
+import io.actd.extensions.api.Url;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.actd.node.flag;
 
-import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.ConfigException;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -1,8 +1,8 @@
 package io.actd.node.flag;
 
+import io.actd.extensions.api.BadValueException;
 import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.FlagSyntax;
-import io.actd.extensions.api.BadValueException;
 import io.actd.extensions.api.SavedText;
 import io.actd.protocol.Suggestions;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.actd.node.flag;
 
-import io.actd.extensions.api.ConfigException;
 import com.google.common.collect.Maps;
 import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.SavedText;
 import java.util.Locale;
 import java.util.Map;

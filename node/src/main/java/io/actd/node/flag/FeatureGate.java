@@ -1,8 +1,8 @@
 package io.actd.node.flag;
 
-import io.actd.extensions.api.FlagSyntax;
 import com.google.common.base.Enums;
 import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.FlagSyntax;
 import io.actd.protocol.api.LeaseCheckpoint;
 import java.util.EnumMap;
 import java.util.Map;

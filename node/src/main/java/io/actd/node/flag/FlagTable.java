@@ -1,8 +1,8 @@
 package io.actd.node.flag;
 
 import com.google.common.io.Resources;
-import io.actd.extensions.api.Extension;
 import io.actd.extensions.Extensions;
+import io.actd.extensions.api.Extension;
 import io.actd.persistence.environment.UncheckedIo;
 import io.actd.protocol.Suggestions;
 import java.nio.charset.StandardCharsets;

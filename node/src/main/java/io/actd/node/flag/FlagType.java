@@ -1,13 +1,12 @@
 package io.actd.node.flag;
 
-import io.actd.extensions.api.FlagSyntax;
 import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.FlagSyntax;
 import io.actd.extensions.api.Url;
 import io.actd.protocol.GoDuration;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /**
  * The type of a flag's value.
@@ -81,7 +80,8 @@ public record FlagType(Kind kind, List<String> choices) {
 
     /** Like {@link FlagSyntax#parseInteger}; an unsigned value that exceeds the range of {@code long} is capped. */
     static long parseLong(String value) throws BadValueException {
-        return FlagSyntax.parseInteger(value).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
+        return FlagSyntax.parseInteger(value)
+                .min(BigInteger.valueOf(Long.MAX_VALUE))
+                .longValue();
     }
-
 }

@@ -1,15 +1,15 @@
 package io.actd.node.flag;
 
-import io.actd.extensions.api.ConfigException;
-import io.actd.extensions.api.FlagSyntax;
+import io.actd.extensions.Extensions;
 import io.actd.extensions.api.AutoJoin;
 import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.Extension;
+import io.actd.extensions.api.FlagSyntax;
 import io.actd.extensions.api.Flags;
 import io.actd.extensions.api.MemberSetup;
 import io.actd.extensions.api.Url;
 import io.actd.grpc.metrics.MetricRegistry;
-import io.actd.extensions.Extensions;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

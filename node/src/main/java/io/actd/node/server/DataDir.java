@@ -2,9 +2,9 @@ package io.actd.node.server;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.actd.extensions.api.ConfigException;
 import io.actd.node.config.InitialClusterFlags;
 import io.actd.node.config.NodeConfig;
-import io.actd.extensions.api.ConfigException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Platform;
 import io.actd.persistence.environment.SystemDisk;

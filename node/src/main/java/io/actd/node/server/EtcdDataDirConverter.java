@@ -1,9 +1,9 @@
 package io.actd.node.server;
 
 import com.google.common.hash.Hashing;
+import io.actd.extensions.Extensions;
 import io.actd.extensions.api.TerminalText;
 import io.actd.node.config.NodeConfig;
-import io.actd.extensions.Extensions;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;

@@ -2,12 +2,12 @@ package io.actd.node.server;
 
 import io.actd.actors.bootstrap.StartMode;
 import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.Url;
 import io.actd.node.config.InitialClusterFlags;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.discovery.Discovery;
 import io.actd.node.discovery.DiscoveryException;
-import io.actd.extensions.api.ConfigException;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.SystemDisk;

@@ -31,7 +31,8 @@ class ExtensionApiTest {
 
     private static final Set<String> API = sources("src/main", ".java").stream()
             .filter(file -> read(file).contains("\n@ExtensionApi\n"))
-            .map(file -> file.toString().replaceAll(".*/src/main/java/|\\.java$", "").replace('/', '.'))
+            .map(file ->
+                    file.toString().replaceAll(".*/src/main/java/|\\.java$", "").replace('/', '.'))
             .collect(Collectors.toSet());
 
     static Stream<String> features() {
@@ -44,7 +45,9 @@ class ExtensionApiTest {
     }
 
     private static Stream<String> typesIn(Path file) {
-        return TYPE.matcher(COMMENT.matcher(read(file)).replaceAll("")).results().map(match -> match.group());
+        return TYPE.matcher(COMMENT.matcher(read(file)).replaceAll(""))
+                .results()
+                .map(match -> match.group());
     }
 
     private static Set<String> internals(List<Path> files) {
@@ -80,7 +83,8 @@ class ExtensionApiTest {
         assertEquals(
                 INTERNALS,
                 features()
-                        .mapToInt(feature -> internals(List.of(packageInfo(feature))).size())
+                        .mapToInt(feature ->
+                                internals(List.of(packageInfo(feature))).size())
                         .sum());
     }
 
@@ -89,21 +93,26 @@ class ExtensionApiTest {
         var listed = Extensions.ALL.stream()
                 .map(extension -> extension.getClass().getPackageName().replace("io.actd.extensions.", ""));
         assertEquals(features().toList(), listed.sorted().toList(), "the features in Extensions.ALL");
-        features().forEach(feature -> assertTrue(
-                read(packageInfo(feature)).startsWith("/**"), feature + " has no description"));
+        features()
+                .forEach(feature ->
+                        assertTrue(read(packageInfo(feature)).startsWith("/**"), feature + " has no description"));
     }
 
     /** A member runs without the libraries of the tools. The commands of one feature may use another feature. */
     @Test
     void codeOfAMember_namesNoToolAndNoOtherFeature() {
         var ofExtensions = Pattern.compile("io\\.actd\\.extensions\\.(\\w+)\\.(tool\\.|restore\\.|files\\.)?.*");
-        var code = Stream.concat(files(ROOT.resolve("node/src/main"), ".java").stream(), files(FEATURES, ".java").stream())
+        var code = Stream.concat(
+                        files(ROOT.resolve("node/src/main"), ".java").stream(), files(FEATURES, ".java").stream())
                 .filter(file -> !belongsToATool(file) && !file.equals(FEATURES.resolve("Extensions.java")));
-        code.forEach(file -> typesIn(file).map(ofExtensions::matcher).filter(type -> type.matches()).forEach(type -> {
-            boolean allowed = type.group(1).equals("api")
-                    || file.startsWith(FEATURES.resolve(type.group(1)))
-                    || file.startsWith(FEATURES.resolve("doctor"));
-            assertTrue(allowed && type.group(2) == null, file + " uses " + type.group());
-        }));
+        code.forEach(file -> typesIn(file)
+                .map(ofExtensions::matcher)
+                .filter(type -> type.matches())
+                .forEach(type -> {
+                    boolean allowed = type.group(1).equals("api")
+                            || file.startsWith(FEATURES.resolve(type.group(1)))
+                            || file.startsWith(FEATURES.resolve("doctor"));
+                    assertTrue(allowed && type.group(2) == null, file + " uses " + type.group());
+                }));
     }
 }

@@ -27,7 +27,9 @@ final class Repository {
                 .toList();
     }
 
-    /** The Markdown files at the top level and in {@code docs}, the benchmark results and the page of the extensions. */
+    /**
+     * The Markdown files at the top level and in {@code docs}, the benchmark results and the page of the extensions.
+     */
     static List<Path> documents() {
         try (var top = Files.list(ROOT)) {
             return Stream.of(

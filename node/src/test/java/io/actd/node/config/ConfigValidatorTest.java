@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
+import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.Url;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.node.flag.CommandLine;
-import io.actd.extensions.api.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.UsageException;

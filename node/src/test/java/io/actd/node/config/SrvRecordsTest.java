@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.Url;
 import io.actd.node.Actd;
-import io.actd.extensions.api.ConfigException;
 import io.actd.testkit.Ports;
 import io.actd.testkit.SrvServer;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.actd.persistence.backend;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.actd.protocol.ExtensionApi;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

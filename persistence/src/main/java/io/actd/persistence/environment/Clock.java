@@ -1,8 +1,8 @@
 package io.actd.persistence.environment;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.management.OperatingSystemMXBean;
+import io.actd.protocol.ExtensionApi;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.actd.persistence.environment;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.ByteSizes;
+import io.actd.protocol.ExtensionApi;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Locale;

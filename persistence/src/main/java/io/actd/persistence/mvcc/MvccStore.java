@@ -1,6 +1,5 @@
 package io.actd.persistence.mvcc;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.StoreDamage;
@@ -29,6 +28,7 @@ import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.persistence.mvcc.space.StoreSpace;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.actd.persistence.mvcc;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.persistence.backend.Bucket;
@@ -15,6 +14,7 @@ import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.mvcc.revision.WriteListener;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;

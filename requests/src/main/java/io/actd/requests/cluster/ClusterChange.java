@@ -115,7 +115,11 @@ public interface ClusterChange extends Procedure, RootOperation {
         @Override
         public Policy policy() {
             return Policy.write(
-                            Priority.ADMIN, Kind.MAINTENANCE, Feature.EXTENSIONS, BlockedBy.NONE, Idempotence.IDEMPOTENT)
+                            Priority.ADMIN,
+                            Kind.MAINTENANCE,
+                            Feature.EXTENSIONS,
+                            BlockedBy.NONE,
+                            Idempotence.IDEMPOTENT)
                     .with(Consistency.LEADER);
         }
 

@@ -25,11 +25,7 @@ public record RangeStream(RangeRequest request) implements StreamOperation, Dele
     @Override
     public Policy policy() {
         return Policy.read(
-                Priority.BULK,
-                Kind.READ,
-                Feature.ETCD,
-                Consistency.of(request.getSerializable()),
-                ServedBy.VOTERS);
+                Priority.BULK, Kind.READ, Feature.ETCD, Consistency.of(request.getSerializable()), ServedBy.VOTERS);
     }
 
     /** Runs the checks of Range, and then rejects custom sort orders and revision filters (spec RS-2). */

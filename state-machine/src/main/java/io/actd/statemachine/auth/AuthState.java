@@ -1,12 +1,12 @@
 package io.actd.statemachine.auth;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.collect.MapMaker;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.Role;

@@ -1,6 +1,5 @@
 package io.actd.statemachine.cluster;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.actd.persistence.backend.Backend;
@@ -9,6 +8,7 @@ import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.backend.split.SplitBackend;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;

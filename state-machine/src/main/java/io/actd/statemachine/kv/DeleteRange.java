@@ -1,9 +1,9 @@
 package io.actd.statemachine.kv;
 
-import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutOptions;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;

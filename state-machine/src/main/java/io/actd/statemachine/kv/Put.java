@@ -1,9 +1,9 @@
 package io.actd.statemachine.kv;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutOptions;

@@ -1,8 +1,8 @@
 package io.actd.statemachine.kv;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.statemachine.operation.Permissions;

@@ -1,10 +1,9 @@
 package io.actd.statemachine.kv;
 
-import io.actd.protocol.ExtensionApi;
-import io.actd.protocol.api.TxnResponse;
 import com.google.common.collect.Iterables;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -12,6 +11,7 @@ import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;

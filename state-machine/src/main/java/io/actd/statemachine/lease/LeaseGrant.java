@@ -1,7 +1,7 @@
 package io.actd.statemachine.lease;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
@@ -35,8 +35,7 @@ public record LeaseGrant(LeaseGrantRequest request, long requestId) implements C
 
     @Override
     public Policy policy() {
-        return Policy.write(
-                Priority.LEASE, Kind.LEASE, Feature.ETCD, BlockedBy.ANY_ALARM, Idempotence.DEDUPLICATED);
+        return Policy.write(Priority.LEASE, Kind.LEASE, Feature.ETCD, BlockedBy.ANY_ALARM, Idempotence.DEDUPLICATED);
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.actd.statemachine.lease;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.mvcc.index.PackedKeyMap;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.lease.Lease;
 import io.actd.statemachine.operation.Command;

@@ -1,10 +1,10 @@
 package io.actd.statemachine.operation;
 
-import io.actd.protocol.ExtensionApi;
-import org.jspecify.annotations.Nullable;
 import com.google.protobuf.Message;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.InternalRaftRequest;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An operation that goes through the log. Every member checks its alarms and permissions again when it applies it.

@@ -1,9 +1,9 @@
 package io.actd.statemachine.operation;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Feature;
 import io.actd.statemachine.range.DeferredResponse;
 import org.jspecify.annotations.Nullable;
@@ -66,11 +66,7 @@ public interface Operation {
             ServedBy servedBy) {
         /** Returns the policy of a request that changes nothing, so that no alarm blocks it. */
         public static Policy read(
-                Priority priority,
-                Kind kind,
-                Feature feature,
-                Consistency consistency,
-                ServedBy servedBy) {
+                Priority priority, Kind kind, Feature feature, Consistency consistency, ServedBy servedBy) {
             return new Policy(priority, kind, feature, BlockedBy.NONE, Idempotence.READ_ONLY, consistency, servedBy);
         }
 

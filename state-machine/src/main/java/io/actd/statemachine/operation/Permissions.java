@@ -1,8 +1,8 @@
 package io.actd.statemachine.operation;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 
 /**

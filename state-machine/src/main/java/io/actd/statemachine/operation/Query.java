@@ -1,7 +1,7 @@
 package io.actd.statemachine.operation;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.ExtensionApi;
 
 /** An operation that only reads the applied state. */
 @ExtensionApi

@@ -1,8 +1,8 @@
 package io.actd.statemachine.operation;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.mvcc.MvccStore;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.ResponseHeader;
 
 /** The applied state of one store. Any thread may read it; only the effect of a command may change it. */

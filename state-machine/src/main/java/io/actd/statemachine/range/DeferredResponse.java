@@ -1,6 +1,5 @@
 package io.actd.statemachine.range;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -10,6 +9,7 @@ import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.persistence.mvcc.read.CacheMissException;
 import io.actd.persistence.mvcc.read.ReadCost;
 import io.actd.persistence.mvcc.read.ReadTxn;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutResponse;

@@ -1,9 +1,9 @@
 package io.actd.cli.actdctl.auth;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.ClientCommand;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthRoleDeleteRequest;

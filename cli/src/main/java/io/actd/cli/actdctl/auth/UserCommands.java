@@ -1,8 +1,8 @@
 package io.actd.cli.actdctl.auth;
 
+import io.actd.extensions.api.SavedText;
 import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandGroup;
-import io.actd.extensions.api.SavedText;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleGetRequest;
 import io.actd.protocol.api.AuthUserAddRequest;

@@ -1,8 +1,8 @@
 package io.actd.cli.actdctl.cluster;
 
 import io.actd.extensions.api.tool.ClientCommand;
-import io.actd.extensions.api.tool.MemberNames;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.MemberNames;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmResponse;

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl.cluster;
 
-import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.ProgressBar;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;

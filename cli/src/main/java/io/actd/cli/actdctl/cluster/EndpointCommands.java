@@ -1,10 +1,10 @@
 package io.actd.cli.actdctl.cluster;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.GoJson;
 import com.google.common.collect.Lists;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.GoJson;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.Table;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.ByteSizes;

@@ -1,11 +1,11 @@
 package io.actd.cli.actdctl.cluster;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.GoJson;
-import io.actd.extensions.api.tool.ClientCommand;
-import io.actd.extensions.api.tool.MemberNames;
 import com.google.protobuf.Message;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.GoJson;
+import io.actd.extensions.api.tool.GoText;
+import io.actd.extensions.api.tool.MemberNames;
 import io.actd.extensions.api.tool.Table;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.Member;

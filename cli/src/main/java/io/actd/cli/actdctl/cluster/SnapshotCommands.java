@@ -1,15 +1,11 @@
 package io.actd.cli.actdctl.cluster;
 
 import io.actd.extensions.api.tool.ClientCommand;
-import io.actd.extensions.api.tool.SnapshotSaver;
-import com.google.common.io.Closer;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.CommandRunner;
-import io.actd.extensions.api.tool.ProgressBar;
-import io.actd.grpc.client.RpcClient;
+import io.actd.extensions.api.tool.SnapshotSaver;
 import io.actd.grpc.client.RpcException;
-import io.actd.grpc.client.Snapshots;
 import io.actd.persistence.environment.SystemDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +39,8 @@ public final class SnapshotCommands extends CommandGroup {
             var file = Path.of(args.getFirst()).toAbsolutePath();
             var part = file.resolveSibling(file.getFileName() + ".part");
             try {
-                var version = SnapshotSaver.save(client(), part, flags().timeoutOr(NO_TIMEOUT).toNanos());
+                var version = SnapshotSaver.save(
+                        client(), part, flags().timeoutOr(NO_TIMEOUT).toNanos());
                 Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
                 new SystemDisk().syncDirectory(file.resolveSibling("."));
                 println("Snapshot saved at " + args.getFirst());

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl.kv;
 
-import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.ClientCommand;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.actd.cli.actdctl.kv;
 
-import io.actd.extensions.inspection.tool.KubernetesOutput;
-import io.actd.extensions.timetravel.tool.BackupOptions;
 import io.actd.extensions.api.tool.ClientCommand;
-import io.actd.extensions.timetravel.tool.BackupHistory;
-import io.actd.extensions.timetravel.tool.ClusterHistory;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.PointInTime;
+import io.actd.extensions.inspection.tool.KubernetesOutput;
+import io.actd.extensions.timetravel.tool.BackupHistory;
+import io.actd.extensions.timetravel.tool.BackupOptions;
+import io.actd.extensions.timetravel.tool.ClusterHistory;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;

@@ -1,10 +1,10 @@
 package io.actd.cli.actdctl.kv;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.ClientCommand;
-import io.actd.extensions.requestid.tool.RequestIdOption;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.GoText;
+import io.actd.extensions.requestid.tool.RequestIdOption;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.PutMetadata;

@@ -1,13 +1,13 @@
 package io.actd.cli.actdctl.kv;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.RawArguments;
-import io.actd.extensions.api.tool.ClientCommand;
-import io.actd.extensions.requestid.tool.RequestIdOption;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.SavedText;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandParser;
-import io.actd.extensions.api.SavedText;
+import io.actd.extensions.api.tool.GoText;
+import io.actd.extensions.api.tool.RawArguments;
+import io.actd.extensions.requestid.tool.RequestIdOption;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.Compare.CompareResult;
 import io.actd.protocol.api.Compare.CompareTarget;

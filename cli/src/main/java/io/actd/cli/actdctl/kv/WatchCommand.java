@@ -1,13 +1,13 @@
 package io.actd.cli.actdctl.kv;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.inspection.tool.KubernetesOutput;
-import io.actd.extensions.api.tool.GoJson;
+import io.actd.extensions.api.SavedText;
 import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandParser;
 import io.actd.extensions.api.tool.CommandRunner;
-import io.actd.extensions.api.SavedText;
+import io.actd.extensions.api.tool.GoJson;
+import io.actd.extensions.api.tool.GoText;
+import io.actd.extensions.inspection.tool.KubernetesOutput;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
 import io.actd.grpc.client.RpcStream;

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl.lease;
 
-import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.cli.actdctl.kv.GetCommand;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.election.CampaignRequest;

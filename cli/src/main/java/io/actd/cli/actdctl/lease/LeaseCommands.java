@@ -1,11 +1,11 @@
 package io.actd.cli.actdctl.lease;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.GoJson;
-import io.actd.extensions.api.tool.ClientCommand;
 import com.google.protobuf.Message;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.GoJson;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
@@ -61,7 +61,8 @@ public final class LeaseCommands extends CommandGroup {
                     json -> json.put("ID", response.getID())
                             .put("TTL", response.getTTL())
                             .put("Error", response.getError()),
-                    () -> println("lease " + GoText.leaseId(response.getID()) + " granted with TTL(" + response.getTTL() + "s)"),
+                    () -> println("lease " + GoText.leaseId(response.getID()) + " granted with TTL(" + response.getTTL()
+                            + "s)"),
                     () -> {
                         printField("ID", response.getID());
                         printField("TTL", response.getTTL());
@@ -177,7 +178,8 @@ public final class LeaseCommands extends CommandGroup {
             print(
                     response,
                     json -> json.put("ID", response.getID()).put("TTL", response.getTTL()),
-                    () -> println("lease " + GoText.leaseId(response.getID()) + " keepalived with TTL(" + response.getTTL() + ")"),
+                    () -> println("lease " + GoText.leaseId(response.getID()) + " keepalived with TTL("
+                            + response.getTTL() + ")"),
                     () -> {
                         printField("ID", response.getID());
                         printField("TTL", response.getTTL());

@@ -2,10 +2,10 @@ package io.actd.pekko.embedded;
 
 import com.typesafe.config.ConfigException;
 import io.actd.actors.api.ServiceStatus;
+import io.actd.extensions.Extensions;
 import io.actd.extensions.managed.ManagedExtension;
 import io.actd.node.EmbeddedMember;
 import io.actd.node.config.NodeConfig;
-import io.actd.extensions.Extensions;
 import io.actd.node.server.NodeSupervisor;
 import io.actd.persistence.environment.Failpoints;
 import java.util.ArrayList;

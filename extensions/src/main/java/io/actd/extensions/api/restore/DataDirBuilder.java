@@ -88,7 +88,8 @@ public final class DataDirBuilder implements AutoCloseable {
      * @param snapshotMetadata the last entry that the store has applied
      * @param incarnation the cluster incarnation; null if the directory is for etcd
      */
-    public void finish(SnapshotMetadata snapshotMetadata, WalTail log, @Nullable Incarnation incarnation) throws IOException {
+    public void finish(SnapshotMetadata snapshotMetadata, WalTail log, @Nullable Incarnation incarnation)
+            throws IOException {
         var disk = ENVIRONMENT.disk();
         var defaultWal = tempDir.resolve("member").resolve("wal");
         var newWal = walDir == null ? defaultWal : tempPath(walDir);

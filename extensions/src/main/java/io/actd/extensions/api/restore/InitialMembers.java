@@ -1,10 +1,10 @@
 package io.actd.extensions.api.restore;
 
-import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.BadValueException;
-import io.actd.extensions.api.Url;
-import io.actd.extensions.api.InitialCluster;
 import io.actd.extensions.api.ConfigException;
+import io.actd.extensions.api.InitialCluster;
+import io.actd.extensions.api.Url;
+import io.actd.extensions.api.tool.CommandException;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.identity.MemberIds;

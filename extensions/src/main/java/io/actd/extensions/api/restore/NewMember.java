@@ -35,7 +35,8 @@ public record NewMember(InitialMembers initialMembers, OptionalLong bumpRevision
      *
      * @param fingerprint identifies the source of the store's records
      */
-    public long finish(DataDirBuilder target, StoreBuilder store, long revision, long fingerprint, Consumer<String> warnings)
+    public long finish(
+            DataDirBuilder target, StoreBuilder store, long revision, long fingerprint, Consumer<String> warnings)
             throws IOException {
         var replayed = ConsistentIndex.read(store.flush()); // its index is 0 if no log was replayed
         store.removeIf(Bucket.META, key -> Arrays.equals(key, RevisionJump.PENDING));

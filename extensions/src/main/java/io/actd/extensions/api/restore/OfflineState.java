@@ -2,20 +2,8 @@ package io.actd.extensions.api.restore;
 
 import io.actd.extensions.Extensions;
 import io.actd.persistence.backend.buffer.BufferedBackend;
-import io.actd.persistence.environment.ProgressReporter.Unit;
-import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.ResponseHeader;
-import io.actd.protocol.extension.ReadLogResponse;
-import io.actd.raft.Entry;
-import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachine;
-import io.actd.statemachine.StateView;
-import io.actd.statemachine.restore.StoreBuilder;
-import java.io.IOException;
-import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the state machine of a member in a tool, which has no actors to flush or compact its store. */
 public final class OfflineState {

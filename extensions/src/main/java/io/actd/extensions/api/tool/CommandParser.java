@@ -1,7 +1,7 @@
 package io.actd.extensions.api.tool;
 
-import io.actd.extensions.api.FlagSyntax;
 import io.actd.extensions.api.BadValueException;
+import io.actd.extensions.api.FlagSyntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,15 +2,9 @@ package io.actd.extensions.api.tool;
 
 import com.google.common.io.Closer;
 import io.actd.grpc.client.RpcClient;
-import io.actd.grpc.client.RpcException;
 import io.actd.grpc.client.Snapshots;
-import io.actd.persistence.environment.SystemDisk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.Duration;
-import picocli.CommandLine.Command;
 
 /** Downloads a snapshot, and shows the progress. */
 public final class SnapshotSaver {

@@ -1,10 +1,10 @@
 package io.actd.extensions.backup.files;
 
-import io.actd.extensions.api.tool.TempDirectory;
 import com.google.common.io.ByteSource;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.TempDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -1,7 +1,7 @@
 /**
  * Writes, finds and reads the files of {@code actdctl backup run}. They are in a directory, or under the same names in
- * a bucket, which they reach through a {@link io.actd.extensions.backup.files.Spool}. This package uses neither members nor their
- * stores.
+ * a bucket, which they reach through a {@link io.actd.extensions.backup.files.Spool}. This package uses neither members
+ * nor their stores.
  *
  * <pre>
  *   DIR/lock                                    locked by the process that writes

@@ -1,14 +1,14 @@
 package io.actd.extensions.backup.tool;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.SizeParser;
 import io.actd.extensions.api.tool.ClientCommand;
-import io.actd.extensions.backup.files.Backup;
-import io.actd.extensions.backup.files.RetentionPolicy;
-import io.actd.extensions.backup.files.Spool;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.api.tool.GoText;
+import io.actd.extensions.api.tool.SizeParser;
+import io.actd.extensions.backup.files.Backup;
+import io.actd.extensions.backup.files.RetentionPolicy;
+import io.actd.extensions.backup.files.Spool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,11 +2,11 @@ package io.actd.extensions.backup.tool;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.backup.files.BackupDirectory;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.ChangeRecord;
 import io.actd.extensions.backup.files.ChangeWriter;
-import io.actd.extensions.api.tool.CommandException;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.api.KVGrpc;

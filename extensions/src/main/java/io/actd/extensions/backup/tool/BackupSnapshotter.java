@@ -1,12 +1,12 @@
 package io.actd.extensions.backup.tool;
 
-import io.actd.extensions.api.tool.SnapshotSaver;
 import com.google.protobuf.Message;
 import io.actd.extensions.api.restore.StoreFile;
+import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.api.tool.SnapshotSaver;
 import io.actd.extensions.backup.files.BackupDirectory;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.SavedSnapshot;
-import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.ByteSizes;

@@ -1,13 +1,13 @@
 package io.actd.extensions.backup.tool;
 
+import com.google.common.io.Closer;
 import io.actd.extensions.api.restore.DataDirBuilder;
 import io.actd.extensions.api.restore.Restorer;
 import io.actd.extensions.api.restore.StoreFile;
-import com.google.common.io.Closer;
+import io.actd.extensions.api.tool.TempDirectory;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.RestorePoint;
 import io.actd.extensions.backup.files.SavedSnapshot;
-import io.actd.extensions.api.tool.TempDirectory;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.restore.StoreBuilder;
 import java.io.Closeable;

@@ -1,12 +1,12 @@
 package io.actd.extensions.backup.tool;
 
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.extensions.backup.files.BackupDirectory;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.RetentionPolicy;
 import io.actd.extensions.backup.files.SavedSnapshot;
 import io.actd.extensions.backup.files.Spool;
-import io.actd.extensions.api.tool.CommandException;
-import io.actd.extensions.api.tool.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

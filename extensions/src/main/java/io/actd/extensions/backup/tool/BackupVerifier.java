@@ -1,13 +1,13 @@
 package io.actd.extensions.backup.tool;
 
 import io.actd.extensions.api.restore.StoreFile;
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.api.tool.TempDirectory;
 import io.actd.extensions.backup.files.Backup;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.RestorePoint;
 import io.actd.extensions.backup.files.SavedSnapshot;
-import io.actd.extensions.api.tool.TempDirectory;
-import io.actd.extensions.api.tool.CommandException;
-import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.extension.ReadLogResponse;

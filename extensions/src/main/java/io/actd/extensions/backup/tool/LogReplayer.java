@@ -1,21 +1,19 @@
 package io.actd.extensions.backup.tool;
 
 import io.actd.extensions.api.restore.DataDirBuilder;
-import io.actd.extensions.api.restore.Restorer;
 import io.actd.extensions.api.restore.OfflineState;
-import io.actd.extensions.backup.files.BackupSeries;
-import io.actd.extensions.backup.files.RestorePoint;
-import io.actd.extensions.backup.files.SavedSnapshot;
-import io.actd.extensions.backup.files.SeriesReader;
+import io.actd.extensions.api.restore.Restorer;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.PointInTime;
 import io.actd.extensions.api.tool.ProgressBar;
 import io.actd.extensions.backup.AppliedLog;
-import io.actd.extensions.Extensions;
+import io.actd.extensions.backup.files.BackupSeries;
+import io.actd.extensions.backup.files.RestorePoint;
+import io.actd.extensions.backup.files.SavedSnapshot;
+import io.actd.extensions.backup.files.SeriesReader;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.raft.Entry;
 import io.actd.statemachine.CommandPayload;
@@ -183,7 +181,6 @@ final class LogReplayer implements AutoCloseable {
         SeriesReader.requireNoGap(state.appliedIndex(), page);
         return true;
     }
-
 
     @Override
     public void close() throws IOException {

@@ -1,13 +1,13 @@
 package io.actd.extensions.backup.tool;
 
 import io.actd.extensions.api.restore.NewMemberOptions;
-import io.actd.extensions.backup.files.Backup;
-import io.actd.extensions.backup.files.BackupSeries;
-import io.actd.extensions.backup.files.RestorePoint;
 import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.LocalCommand;
 import io.actd.extensions.api.tool.PointInTime;
 import io.actd.extensions.api.tool.Table;
+import io.actd.extensions.backup.files.Backup;
+import io.actd.extensions.backup.files.BackupSeries;
+import io.actd.extensions.backup.files.RestorePoint;
 import io.actd.protocol.ByteSizes;
 import java.io.IOException;
 import java.time.Instant;

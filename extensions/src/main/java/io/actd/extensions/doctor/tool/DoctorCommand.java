@@ -1,11 +1,11 @@
 package io.actd.extensions.doctor.tool;
 
-import io.actd.extensions.api.tool.StatusClient;
-import io.actd.extensions.api.tool.GoJson;
-import io.actd.extensions.api.tool.ClientCommand;
 import com.google.common.collect.Maps;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.GoJson;
 import io.actd.extensions.api.tool.PointInTime;
+import io.actd.extensions.api.tool.StatusClient;
 import io.actd.extensions.api.tool.Table;
 import io.actd.extensions.doctor.Diagnosis;
 import io.actd.grpc.client.RpcClient;

@@ -1,10 +1,10 @@
 package io.actd.extensions.inspection.tool;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.ClientCommand;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.tool.ClientCommand;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.mvcc.KeyValue;

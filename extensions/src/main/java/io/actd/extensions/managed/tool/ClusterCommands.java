@@ -1,10 +1,10 @@
 package io.actd.extensions.managed.tool;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.StatusClient;
 import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.GoText;
+import io.actd.extensions.api.tool.StatusClient;
 import io.actd.extensions.api.tool.Table;
 import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.extension.ClusterStatusRequest;

@@ -1,10 +1,10 @@
 package io.actd.extensions.quota.tool;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.SizeParser;
 import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.GoText;
+import io.actd.extensions.api.tool.SizeParser;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.Quota;

@@ -1,7 +1,7 @@
 package io.actd.extensions.quota.tool;
 
-import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.ClientCommand;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.PrefixUsage;

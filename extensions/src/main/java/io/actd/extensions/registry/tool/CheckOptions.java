@@ -2,9 +2,9 @@ package io.actd.extensions.registry.tool;
 
 import static io.actd.extensions.api.tool.CommandException.badArguments;
 
-import io.actd.extensions.api.tool.GoText;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.protocol.naming.Address;
 import java.time.Duration;
 import java.util.ArrayList;

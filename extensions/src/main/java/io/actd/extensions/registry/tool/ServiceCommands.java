@@ -1,11 +1,11 @@
 package io.actd.extensions.registry.tool;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.ClientCommand;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.Table;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.api.LeaseGrantRequest;

@@ -4,11 +4,11 @@ import static io.actd.extensions.api.tool.ClientCommand.bytes;
 import static io.actd.protocol.naming.InstanceKey.CHECK_PREFIX;
 import static io.actd.protocol.naming.InstanceKey.STATUS_PREFIX;
 
-import io.actd.extensions.api.tool.ClientCommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeRequest;

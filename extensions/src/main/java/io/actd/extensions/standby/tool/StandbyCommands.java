@@ -1,11 +1,11 @@
 package io.actd.extensions.standby.tool;
 
-import io.actd.extensions.api.tool.StatusClient;
-import io.actd.extensions.api.tool.GoJson;
 import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.GoJson;
 import io.actd.extensions.api.tool.PointInTime;
+import io.actd.extensions.api.tool.StatusClient;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ClusterStatusResponse;

@@ -1,12 +1,12 @@
 package io.actd.extensions.timeline.tool;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.GoJson;
-import io.actd.extensions.quota.tool.UsageCommand;
-import io.actd.extensions.api.tool.ClientCommand;
-import io.actd.extensions.quota.tool.UsageReport;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.GoJson;
+import io.actd.extensions.api.tool.GoText;
+import io.actd.extensions.quota.tool.UsageCommand;
+import io.actd.extensions.quota.tool.UsageReport;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.ByteSizes;

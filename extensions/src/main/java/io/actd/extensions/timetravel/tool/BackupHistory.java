@@ -1,14 +1,14 @@
 package io.actd.extensions.timetravel.tool;
 
-import io.actd.extensions.api.tool.ClientCommand;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.ClientCommand.Range;
-import io.actd.extensions.backup.tool.BackupState;
-import io.actd.extensions.backup.files.Backup;
-import io.actd.extensions.backup.files.RestorePoint;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.extensions.api.tool.PointInTime;
+import io.actd.extensions.backup.files.Backup;
+import io.actd.extensions.backup.files.RestorePoint;
+import io.actd.extensions.backup.tool.BackupState;
 import io.actd.extensions.timetravel.Changes;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.ReadRevision;

@@ -1,9 +1,9 @@
 package io.actd.extensions.timetravel.tool;
 
-import io.actd.extensions.api.tool.RawArguments;
 import com.google.protobuf.ByteString;
-import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.Prefixes;
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.RawArguments;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.Iterator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.actd.extensions.timetravel.tool;
 
-import io.actd.extensions.api.tool.ClientCommand;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.ClientCommand.Range;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.PointInTime;

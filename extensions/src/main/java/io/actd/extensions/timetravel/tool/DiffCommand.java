@@ -1,10 +1,10 @@
 package io.actd.extensions.timetravel.tool;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.inspection.tool.KubernetesOutput;
-import io.actd.extensions.api.tool.ClientCommand;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.api.tool.ClientCommand;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.PointInTime;
+import io.actd.extensions.inspection.tool.KubernetesOutput;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.List;

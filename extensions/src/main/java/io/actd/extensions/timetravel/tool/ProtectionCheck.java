@@ -1,8 +1,8 @@
 package io.actd.extensions.timetravel.tool;
 
-import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.timetravel.CheckProtected;
 import io.actd.extensions.timetravel.KeyProtection;
 import io.actd.grpc.client.RpcException;

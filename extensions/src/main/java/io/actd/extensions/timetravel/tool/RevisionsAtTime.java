@@ -1,9 +1,9 @@
 package io.actd.extensions.timetravel.tool;
 
-import io.actd.extensions.api.tool.GoText;
 import com.google.protobuf.ByteString;
 import io.actd.extensions.api.tool.ClientCommand.Range;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.PointInTime;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ChangesResponse;

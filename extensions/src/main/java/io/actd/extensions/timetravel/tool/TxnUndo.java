@@ -1,10 +1,10 @@
 package io.actd.extensions.timetravel.tool;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.ClientCommand;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
+import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.ClientCommand.Range;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.ProgressBar;
 import io.actd.extensions.timetravel.FirstEvents;
 import io.actd.extensions.timetravel.UndoChanges;

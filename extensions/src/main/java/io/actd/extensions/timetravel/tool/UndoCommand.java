@@ -1,10 +1,10 @@
 package io.actd.extensions.timetravel.tool;
 
-import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.inspection.tool.KubernetesOutput;
 import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.PointInTime;
+import io.actd.extensions.inspection.tool.KubernetesOutput;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.ExtensionGrpc;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Joiner;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.audit.AuditKind;
 import io.actd.extensions.conformance.Case.Transport;
 import io.actd.extensions.conformance.Exchange.Reply;
 import io.actd.extensions.conformance.Server.User;
@@ -35,7 +36,6 @@ import io.actd.statemachine.auth.AuthQuery;
 import io.actd.statemachine.cluster.MemberList;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.operation.Command;
-import io.actd.extensions.audit.AuditKind;
 import io.actd.statemachine.operation.Operation.BlockedBy;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.extensions.backup.tool.ContinuousBackup;
 import io.actd.cli.actdutl.Actdutl;
+import io.actd.extensions.Extensions;
 import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.backup.tool.ContinuousBackup;
 import io.actd.extensions.conformance.Case.Transport;
 import io.actd.extensions.conformance.Server.User;
 import io.actd.extensions.requestid.RequestIdExtension;
-import io.actd.extensions.Extensions;
 import io.actd.persistence.backend.Bucket;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.MemberAddRequest;

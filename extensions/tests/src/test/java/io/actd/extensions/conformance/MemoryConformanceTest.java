@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.actd.extensions.audit.AuditKind;
 import io.actd.extensions.conformance.Case.Transport;
 import io.actd.extensions.conformance.Server.User;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
@@ -15,7 +16,6 @@ import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.requests.StreamOperation;
 import io.actd.requests.service.RpcMethods;
-import io.actd.extensions.audit.AuditKind;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
 import io.grpc.ManagedChannel;

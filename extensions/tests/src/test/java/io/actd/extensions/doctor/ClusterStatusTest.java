@@ -3,8 +3,8 @@ package io.actd.extensions.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.node.Actd;
 import com.google.protobuf.ByteString;
+import io.actd.node.Actd;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;

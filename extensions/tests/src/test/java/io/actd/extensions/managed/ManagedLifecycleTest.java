@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.node.server.NodeExit;
-import io.actd.node.server.Node;
-import io.actd.node.server.StartupException;
 import io.actd.actors.api.MemberChange;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.server.Node;
+import io.actd.node.server.NodeExit;
+import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;

@@ -1,8 +1,8 @@
 package io.actd.extensions.registry;
 
-import static io.actd.extensions.registry.dns.Messages.answers;
 import static io.actd.extensions.registry.DnsMember.await;
 import static io.actd.extensions.registry.DnsMember.freeUrl;
+import static io.actd.extensions.registry.dns.Messages.answers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.protocol.api.CompactionRequest;

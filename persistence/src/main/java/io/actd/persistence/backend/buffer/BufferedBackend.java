@@ -1,6 +1,5 @@
 package io.actd.persistence.backend.buffer;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.CorruptStoreException;
@@ -9,6 +8,7 @@ import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.ExtensionApi;
 import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.Set;

@@ -3,8 +3,8 @@ package io.actd.persistence.mvcc.index;
 import static io.actd.persistence.backend.Varints.putVarint;
 import static io.actd.persistence.backend.Varints.readVarint;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.revision.KeyChange;
+import io.actd.protocol.ExtensionApi;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.actd.persistence.mvcc.index;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
+import io.actd.protocol.ExtensionApi;
 
 /**
  * A key range as in requests (spec store.md). An empty {@code end} selects the single key, the single byte 0 selects

@@ -1,9 +1,9 @@
 package io.actd.persistence.mvcc.index;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.index.KeyNode.Branch;
 import io.actd.persistence.mvcc.index.KeyNode.Leaf;
+import io.actd.protocol.ExtensionApi;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.function.Predicate;

@@ -1,8 +1,8 @@
 package io.actd.persistence.mvcc.read;
 
-import io.actd.protocol.ExtensionApi;
 import io.actd.persistence.mvcc.index.KeyHistory;
 import io.actd.persistence.mvcc.index.ReadRevision;
+import io.actd.protocol.ExtensionApi;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.actd.persistence.mvcc.read;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.ReadRevision;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.actd.persistence.mvcc.revision;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
+import io.actd.protocol.ExtensionApi;
 
 /**
  * Follows the changes to the keys of a store. A write calls it on the writer thread, before the key index has the

@@ -1,27 +1,23 @@
 package io.actd.extensions.backup.tool;
 
+import static io.actd.cli.actdutl.ActdutlRunner.actdutl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static io.actd.cli.actdutl.ActdutlRunner.actdutl;
 import io.actd.cli.actdctl.ActdctlRunner;
-import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdctl.TestServer;
-import io.actd.cli.actdutl.Actdutl;
+import io.actd.cli.actdctl.Times;
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.PointInTime;
 import io.actd.extensions.backup.files.BackupDirectory;
 import io.actd.extensions.backup.files.ForgedChanges;
-import io.actd.extensions.api.tool.CommandException;
-import io.actd.extensions.api.tool.CommandRunner;
-import io.actd.extensions.api.tool.PointInTime;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import io.actd.node.Actd;
 import io.actd.testkit.Etcd;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -40,7 +35,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** A continuous backup of a real member, and members that start from it. */
 @Tag("slow")

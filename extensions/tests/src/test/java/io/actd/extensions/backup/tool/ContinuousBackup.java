@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdutl.Actdutl;
-import io.actd.extensions.backup.files.BackupDirectory;
-import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.files.BackupDirectory;
+import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import java.io.IOException;

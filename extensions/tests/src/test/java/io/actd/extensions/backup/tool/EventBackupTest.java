@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.cli.actdctl.TestServer;
-import com.google.protobuf.ByteString;
 import io.actd.extensions.backup.files.BackupDirectory;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.ForgedChanges;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.cli.actdctl.ActdctlRunner;
-import io.actd.cli.actdctl.Actdctl;
-import io.actd.cli.actdctl.TestServer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.actd.cli.actdctl.Actdctl;
+import io.actd.cli.actdctl.ActdctlRunner;
+import io.actd.cli.actdctl.TestServer;
 import io.actd.extensions.backup.files.Backup;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.RetentionPolicy;

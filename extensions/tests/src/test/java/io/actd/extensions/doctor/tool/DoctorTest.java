@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.extensions.backup.tool.ContinuousBackup;
-import io.actd.cli.actdctl.TestCluster;
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
+import io.actd.cli.actdctl.TestCluster;
+import io.actd.extensions.backup.tool.ContinuousBackup;
 import io.actd.extensions.timeline.Timeline;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
@@ -186,8 +186,8 @@ class DoctorTest {
 
     @Test
     void everyCheck_isDocumentedAndFollowedHere() throws IOException {
-        var sources =
-                new StringBuilder(Files.readString(Path.of("../src/main/java/io/actd/extensions/doctor/tool/DoctorCommand.java")));
+        var sources = new StringBuilder(
+                Files.readString(Path.of("../src/main/java/io/actd/extensions/doctor/tool/DoctorCommand.java")));
         try (var files = Files.newDirectoryStream(Path.of("../src/main/java/io/actd/extensions/doctor"))) {
             for (var file : files) sources.append(Files.readString(file));
         }

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.cli.actdctl.ActdctlRunner;
-import io.actd.extensions.api.tool.GoText;
-import io.actd.cli.actdctl.TestServer;
 import com.google.protobuf.ByteString;
+import io.actd.cli.actdctl.ActdctlRunner;
+import io.actd.cli.actdctl.TestServer;
+import io.actd.extensions.api.tool.GoText;
 import io.actd.node.Actd;
 import java.nio.file.Path;
 import java.util.List;

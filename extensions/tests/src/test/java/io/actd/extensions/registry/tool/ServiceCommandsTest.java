@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdctl.ActdctlRunner;
-import io.actd.cli.actdctl.TestServer;
 import io.actd.cli.actdctl.ActdctlRunner.Result;
+import io.actd.cli.actdctl.TestServer;
 import io.actd.node.Actd;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;

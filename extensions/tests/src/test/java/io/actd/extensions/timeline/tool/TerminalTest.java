@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.cli.actdctl.Actdctl;
+import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.cli.actdctl.TestServer;
 import io.actd.node.Actd;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.actd.extensions.timetravel.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdctl.TestCluster;
+import io.actd.cli.actdctl.Times;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -3,10 +3,9 @@ package io.actd.extensions.timetravel.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.cli.actdctl.Times;
 import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.cli.actdctl.TestServer;
-import io.actd.extensions.api.tool.PointInTime;
+import io.actd.cli.actdctl.Times;
 import io.actd.node.Actd;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,7 +70,9 @@ class TimeTravelCommandsTest {
         tool.run("put", "c/later", "x");
         assertEquals(
                 "PUT \"c/a\" \"2\"\nDELETE \"c/b\" \"1\"\nPUT \"c/c\" \"3\"\n",
-                tool.run("changes", "c/", "--from", time, "--to", end).out().replaceAll("[0-9]+ " + Times.TIME + " ", ""));
+                tool.run("changes", "c/", "--from", time, "--to", end)
+                        .out()
+                        .replaceAll("[0-9]+ " + Times.TIME + " ", ""));
         assertEquals(
                 "PUT \"c/later\"\n",
                 tool.run("changes", "c/", "--newest-first", "--limit", "1", "--keys-only")
