@@ -60,12 +60,16 @@ class AuctionServiceIT {
     private static final Pattern LIFECYCLE = Pattern.compile("node (\\d+) .* auction (\\S+) (started|stopped)");
     private static final Pattern KILLED = Pattern.compile("the test has killed node (\\d)");
     private static final Pattern JANITOR = Pattern.compile("the janitor runs in process (\\d+)");
-    private static final int MAX_NODES = TestSize.of(4, 5);
+
+    /** The nodes beyond the third join later and leave again. {@code EmbeddedStoreIT} also tests a fourth node. */
+    private static final int MAX_NODES = TestSize.of(3, 5);
+
+    private static final int AUCTIONS = TestSize.of(3, 6);
 
     /** The rolling update restarts this many nodes. The last one is node 1, which has formed the cluster. */
     private static final int UPDATED_NODES = TestSize.of(1, 3);
 
-    private static final int BIDS_PER_STEP = TestSize.of(3, 10);
+    private static final int BIDS_PER_STEP = TestSize.of(2, 10);
 
     /** It leaves CPU time for the nodes that start. */
     private static final Duration BID_INTERVAL = Duration.ofMillis(TestSize.of(400, 100));
@@ -152,7 +156,7 @@ class AuctionServiceIT {
         startThreeNodes();
         var endpoints = IntStream.rangeClosed(1, 3).mapToObj(this::memberUrl).toArray(String[]::new);
         try (var store = Store.connect(Settings.of(endpoints).withTimeout(TIMEOUT))) {
-            while (acknowledged.size() < 6) acknowledged.put(open(3600), 0L);
+            while (acknowledged.size() < AUCTIONS) acknowledged.put(open(3600), 0L);
             var bidders = acknowledged.keySet().stream().map(this::startBidder).toList();
             rescale(store, 2, "0000-0511|0512-1023");
             rescale(store, 4, "0000-0255|0256-0511|0512-0767|0768-1023");

@@ -9,6 +9,7 @@ import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,18 +66,15 @@ class ConsumerIT {
         var node = take(xml, "actd-node");
         projects.create("embedded", node);
         var embedded = take(examples, "Actd.start").replace("Map.of(", "flags(");
-        projects.write("embedded" + MAIN, template("Embedded", embedded));
-
-        var newerPekko = dependency("org.apache.pekko", "pekko-cluster-typed_2.13", "1.7.1");
-        projects.create("mixed", node + newerPekko);
         var printsFailure = template(
                 "Embedded",
                 "try {" + embedded
                         + "} catch (io.actd.node.server.StartupException e) { System.out.println(e.getMessage()); }");
-        projects.write("mixed" + MAIN, printsFailure);
+        projects.write("embedded" + MAIN, printsFailure);
 
-        projects.create("no-management", node);
-        projects.write("no-management" + MAIN, printsFailure);
+        var newerPekko = dependency("org.apache.pekko", "pekko-cluster-typed_2.13", "1.7.1");
+        projects.create("mixed", node + newerPekko);
+        projects.write("mixed" + MAIN, printsFailure);
 
         // Without the BOM, this library would give the application mixed versions.
         projects.create("library", newerPekko);
@@ -97,7 +95,7 @@ class ConsumerIT {
         var junit5 = take(xml, "actd-junit5");
         projects.create("junit5", junit5);
         var faults = take(blocks(List.of("docs/how-to/test-with-faults.md"), "java"), "@ActdTest");
-        projects.write("junit5/src/test/java/FaultsTest.java", faults);
+        projects.write("junit5/src/test/java/FaultsTest.java", TestSize.of(withOneProcess(faults), faults));
         projects.create("orders", junit5 + newerPekko);
         projects.write("orders/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
         projects.write("orders/src/test/java/PekkoTest.java", """
@@ -131,6 +129,11 @@ class ConsumerIT {
         projects.write("pekko/src/main/resources/application.conf", String.join("", blocks(PEKKO_PAGES, "hocon")));
 
         mavenOutput = projects.build();
+    }
+
+    /** The faults are then only compiled. {@code ProcessesIT} injects them into three processes. */
+    private static String withOneProcess(String test) {
+        return test.replace("members = 3", "members = 1").replace("cluster.leader()", "if (false) cluster.leader()");
     }
 
     private static void createOwnStores(Path dir, String nettyBom) throws Exception {
@@ -196,6 +199,7 @@ class ConsumerIT {
         }
     }
 
+    /** These projects have no provider for SLF4J. */
     @ParameterizedTest
     @ValueSource(strings = {"actd-first", "actd-last"})
     void besideTheUsualPekkoModules_allWorkInEitherOrder(String project) throws Exception {
@@ -224,12 +228,6 @@ class ConsumerIT {
     }
 
     @Test
-    void embeddedWithoutSlf4jProvider_servesAndExits() throws Exception {
-        var output = projects.runMain("embedded", "-Dport=" + Ports.free());
-        assertTrue(output.contains("serving at [http://127.0.0.1:"), output);
-    }
-
-    @Test
     void embeddedInApplication_usesItsLoggerAndIgnoresItsPekkoConfig() throws Exception {
         // The verifier loads classes that the code only mentions, such as those of Logback.
         var output = projects.runMain("application", "-Dport=" + Ports.free(), "-Doptional.features=true");
@@ -245,7 +243,7 @@ class ConsumerIT {
 
     @Test
     void managementUrlsWithoutTheirLibrary_failWithTheRemedyAndExit() throws Exception {
-        var output = projects.runMain("no-management", "-Dport=" + Ports.free(), "-Doptional.features=true");
+        var output = projects.runMain("embedded", "-Dport=" + Ports.free(), "-Doptional.features=true");
         assertTrue(output.contains("add the dependency org.apache.pekko:pekko-management-cluster-http_2.13"), output);
     }
 

@@ -14,6 +14,7 @@ import io.actd.junit5.ActdTest;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the packaged libraries and the tutorials on Java 17, with several versions of Pekko and Scala. */
 @ActdTest
@@ -144,8 +145,13 @@ class SupportedVersionsIT {
         assertTrue(output.contains("leader: second"), output);
     }
 
+    /** The Scala program and the examples in {@link ConsumerIT} also run on the newest version. */
+    static List<String> pluginProjects() {
+        return TestSize.of(List.of("oldest-scala3"), List.of("oldest-scala3", "newest"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"oldest-scala3", "newest"})
+    @MethodSource("pluginProjects")
     void supportedPekko_runsAllPlugins(String project, ActdCluster cluster) throws Exception {
         var output =
                 projects.runMain(jdk, project, "-Dpekko.fail-mixed-versions=off", "-Dendpoints=" + cluster.endpoints());

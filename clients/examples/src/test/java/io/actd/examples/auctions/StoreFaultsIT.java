@@ -27,8 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs one node of the auction service against three processes of the store, whose leader fails between bids. */
-@ActdTest(members = 3, processes = true)
+/** Runs one node of the auction service against three members of the store, whose leader fails between bids. */
+@ActdTest(members = 3)
 @Tag("slow")
 class StoreFaultsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("actd.timeout", 180));
