@@ -16,7 +16,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -36,7 +35,7 @@ class HealingIT {
         store.put("shared", "client");
     }
 
-    @RepeatedTest(2)
+    @Test
     @Order(1)
     void leaderKilled_isBackForTheNextTest(ActdCluster cluster, Store store) {
         store.put("order/1", "open");

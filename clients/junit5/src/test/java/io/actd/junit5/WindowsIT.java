@@ -3,7 +3,9 @@ package io.actd.junit5;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.client.Store;
 import io.actd.testkit.Programs;
+import io.actd.testkit.TestSize;
 import java.io.File;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -38,6 +41,7 @@ class WindowsIT {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-Djava.io.tmpdir=Z:" + temporary,
+                        "-Dactd.fullSize=" + TestSize.of(false, true),
                         "-cp",
                         classPath,
                         WindowsIT.class.getName())
@@ -65,8 +69,12 @@ class WindowsIT {
     public static void main(String[] args) {
         CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES, Runnable::run).execute(WindowsIT::dumpThreadsAndHalt);
         var listener = new SummaryGeneratingListener();
-        var request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(DiscoverySelectors.selectClass(ThreeMembersIT.class));
+        // A kill and a restart close and open the files. The other faults do not involve the operating system.
+        DiscoverySelector tests = TestSize.of(
+                DiscoverySelectors.selectMethod(
+                        ThreeMembersIT.class, "leaderKilled_dataSurvives", ActdCluster.class, Store.class),
+                DiscoverySelectors.selectClass(ThreeMembersIT.class));
+        var request = LauncherDiscoveryRequestBuilder.request().selectors(tests);
         LauncherFactory.create().execute(request.build(), listener);
         var summary = listener.getSummary();
         summary.printFailuresTo(new PrintWriter(System.out, true));
