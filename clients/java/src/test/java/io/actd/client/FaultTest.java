@@ -22,8 +22,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests the client against endpoints that refuse connections, stop responding or come back. */
+/**
+ * Tests the client against endpoints that refuse connections, stop responding or come back. The tests that wait for a
+ * timeout run beside the others.
+ */
 class FaultTest extends ServerTest {
     private static final Duration HEDGE_DELAY = Duration.ofMillis(400);
 
@@ -60,6 +65,7 @@ class FaultTest extends ServerTest {
 
     @Test
     @Tag("slow")
+    @Execution(ExecutionMode.CONCURRENT)
     void endpointUrl_allowsUnderscoreAndRequiresValidPort() {
         for (var url : List.of("http://no_such_host:2379", "no_such_host:2379")) {
             Timeouts.assertUnavailable("resolve host no_such_host", Settings.of(url), client -> client.get("b"));
@@ -128,22 +134,28 @@ class FaultTest extends ServerTest {
 
     @Test
     void clientClockIsWrong_writesKeepTheirIds() {
-        for (long skew : new long[] {-86_400_000, 86_400_000}) {
-            var ids = store.calls().requestIds();
-            ids.setClusterTime(System.currentTimeMillis() + skew);
-            store.put("skew" + skew, "");
-            assertEquals(1, store.get("skew" + skew).orElseThrow().version());
-            if (target == ServerUnderTest.ETCD) {
-                assertNull(ids.next());
-            } else {
-                assertEquals(
-                        System.currentTimeMillis(), RequestId.parse(ids.next()).unixMillis(), 3_600_000.0);
+        try (var client = Store.connect(store.settings())) {
+            client.put("connected", "");
+            for (long skew : new long[] {-86_400_000, 86_400_000}) {
+                var ids = client.calls().requestIds();
+                ids.setClusterTime(System.currentTimeMillis() + skew);
+                client.put("skew" + skew, "");
+                assertEquals(1, client.get("skew" + skew).orElseThrow().version());
+                if (target == ServerUnderTest.ETCD) {
+                    assertNull(ids.next());
+                } else {
+                    assertEquals(
+                            System.currentTimeMillis(),
+                            RequestId.parse(ids.next()).unixMillis(),
+                            3_600_000.0);
+                }
             }
         }
     }
 
     @Test
     @Tag("slow")
+    @Execution(ExecutionMode.CONCURRENT)
     void serverComesBack_clientReconnects() throws Exception {
         try (var proxy = new TcpProxy(server.url());
                 var client = Store.connect(Settings.of(proxy.url()).withTimeout(Duration.ofSeconds(3)))) {
@@ -169,6 +181,7 @@ class FaultTest extends ServerTest {
 
     @Test
     @Tag("slow")
+    @Execution(ExecutionMode.CONCURRENT)
     void keepAlivesStop_sessionIsLostBeforeKeysExpire() throws Exception {
         Timeouts.doubling(Duration.ofSeconds(4), ttl -> {
             try (var proxy = new TcpProxy(server.url());
@@ -187,11 +200,11 @@ class FaultTest extends ServerTest {
                 long begun = System.nanoTime();
                 while (System.nanoTime() - begun < ttl.toNanos() * 3 / 2) {
                     assertTrue(store.get("f").isPresent() || !session.isAlive());
-                    LockSupport.parkNanos(1_000_000);
+                    LockSupport.parkNanos(50_000_000);
                 }
                 if (!session.isAlive() || !states.isEmpty()) return false;
                 proxy.pause();
-                while (store.get("f").isPresent()) LockSupport.parkNanos(1_000_000);
+                while (store.get("f").isPresent()) LockSupport.parkNanos(10_000_000);
                 assertFalse(session.isAlive(), "the key expired before the session was lost");
                 var first = states.poll(60, TimeUnit.SECONDS);
                 proxy.resume();
@@ -206,6 +219,7 @@ class FaultTest extends ServerTest {
 
     @Test
     @Tag("slow")
+    @Execution(ExecutionMode.CONCURRENT)
     void connectingTakesLongerThanTheTtl_sessionIsAlive() throws Exception {
         var ttl = Duration.ofSeconds(5);
         try (var proxy = new TcpProxy(server.url());

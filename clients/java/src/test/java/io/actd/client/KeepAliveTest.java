@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.testkit.TestSize;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -143,12 +144,12 @@ class KeepAliveTest {
 
     @Test
     @Tag("slow")
-    void twentyThousandLeasesAtARealMember_areAllRenewedAtOnce(@TempDir Path dir) throws Exception {
+    void thousandsOfLeasesAtARealMember_areAllRenewedAtOnce(@TempDir Path dir) throws Exception {
         try (var member = ServerUnderTest.ACTD.start(dir);
                 var store = Store.connect(Settings.of(member.url()).withTimeout(Duration.ofMinutes(1)))) {
             var rpc = new StoreCalls(store.calls());
             var leases = new ArrayList<Long>();
-            while (leases.size() < 20_000) {
+            while (leases.size() < TestSize.of(3000, 20_000)) {
                 IntStream.range(0, 500)
                         .mapToObj(i -> rpc.grant(600))
                         .toList()

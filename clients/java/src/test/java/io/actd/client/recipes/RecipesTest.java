@@ -123,27 +123,11 @@ class RecipesTest extends ServerTest {
 
     @Test
     @Tag("slow")
-    void holderSessionExpires_guardedWriteFails() throws Exception {
-        withExpiringSession((proxy, away, ttl, expiring, cutOff) -> {
-            var old = new InterProcessMutex(away, expiring, "paused").acquire();
-            var guarded = away.when(old.stillHeld()).then(put("paused-value", "old"));
-            assertTrue(guarded.commit().succeeded());
-            cutOff.run();
-            try (var next = new InterProcessMutex(store, session, "paused").acquire()) {
-                assertFalse(old.isHeld());
-                assertTrue(next.token() > old.token());
-                store.when(next.stillHeld()).then(put("paused-value", "new")).commit();
-                proxy.resume();
-                assertFalse(guarded.idempotent().commit().succeeded());
-                assertEquals("new", store.get("paused-value").orElseThrow().asString());
-            }
-        });
-    }
-
-    @Test
-    @Tag("slow")
     void sessionExpires_everyRecipeFencesOldHolder() throws Exception {
         withExpiringSession((proxy, away, ttl, old, cutOff) -> {
+            var mutex = new InterProcessMutex(away, old, "away-mutex").acquire();
+            var guarded = away.when(mutex.stillHeld()).then(put("away-value", "old"));
+            assertTrue(guarded.commit().succeeded());
             var queue = new DistributedQueue(store, session, "away-queue");
             queue.put(Bytes.of(1));
             var latch = new LeaderLatch(away, "away-latch", "old", ttl.plusSeconds(2));
@@ -169,6 +153,11 @@ class RecipesTest extends ServerTest {
             assertTrue(barrier.enter(LONG));
 
             cutOff.run();
+            try (var next = new InterProcessMutex(store, session, "away-mutex").acquire()) {
+                assertFalse(mutex.isHeld());
+                assertTrue(next.token() > mutex.token());
+                store.when(next.stillHeld()).then(put("away-value", "new")).commit();
+            }
             try (var next = new LeaderLatch(store, "away-latch", "new", LONG)) {
                 next.await();
                 assertTrue(next.token().orElseThrow() > token);
@@ -180,6 +169,8 @@ class RecipesTest extends ServerTest {
             assertTrue(barrier.leave(LONG));
             for (var fence : fences) assertFalse(store.when(fence).commit().succeeded());
             proxy.resume();
+            assertFalse(guarded.idempotent().commit().succeeded());
+            assertEquals("new", store.get("away-value").orElseThrow().asString());
             latch.close();
         });
     }
