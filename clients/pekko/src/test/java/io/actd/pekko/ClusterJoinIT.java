@@ -14,6 +14,7 @@ import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import io.actd.testkit.TcpProxy;
+import io.actd.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ class ClusterJoinIT {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void concurrentStart_formsOneCluster(ActdCluster store) throws Exception {
-        int nodes = 5;
+        int nodes = TestSize.of(3, 5);
         for (int round = 0; round < Integer.getInteger("join.rounds", 1); round++) {
             var systems = new ArrayList<ActorSystem>();
             for (int i = 0; i < nodes; i++) {

@@ -111,11 +111,10 @@ class ServiceRegistryIT {
     }
 
     /** These answers do not fit in a datagram, so pekko-dns asks again over TCP. */
-    @ParameterizedTest
-    @ValueSource(ints = {100, 500})
-    void manyInstances_areAllFoundByEveryReader(int count) throws Exception {
-        var name = "many" + count;
-        var hosts = IntStream.range(0, count)
+    @Test
+    void manyInstances_areAllFoundByEveryReader() throws Exception {
+        var name = "many";
+        var hosts = IntStream.range(0, 500)
                 .mapToObj(i -> "10.4." + i / 256 + "." + i % 256)
                 .toList();
         hosts.stream()

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
+import io.actd.testkit.TestSize;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -28,12 +29,17 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Runs three Pekko nodes as processes against a three-member store. In each round the network is partitioned, or a node
  * or a member is killed. Checks that two singletons never overlap, that at least one node survives, and that the
- * singleton comes back. {@code -Dfaults.scale=8} runs 56 rounds.
+ * singleton comes back. {@code -Dfaults.scale=8} runs each fault eight times.
  */
 @ActdTest(members = 3)
 @Tag("slow")
 class SplitBrainIT {
-    private static final int ROUNDS = Fault.values().length * Integer.getInteger("faults.scale", 1);
+    /** {@link LeaseIT} also tests the lease while the leader of the store is killed. */
+    private static final List<Fault> FAULTS = TestSize.of(
+            List.of(Fault.KILLED_NODE, Fault.SPLIT_AND_PAUSED_MEMBER, Fault.EACH_NODE_ALONE, Fault.ONE_BROKEN_LINK),
+            List.of(Fault.values()));
+
+    private static final int ROUNDS = FAULTS.size() * Integer.getInteger("faults.scale", 1);
     private static final long SEED = Long.getLong("faults.seed", 1);
     private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
@@ -174,7 +180,7 @@ class SplitBrainIT {
             for (int i = 0; i < 3; i++) nodes.add(new Node(store.endpoints()));
             await("the first cluster", this::isHealthy);
             for (int round = 0; round < ROUNDS; round++) {
-                var fault = Fault.values()[round % Fault.values().length];
+                var fault = FAULTS.get(round % FAULTS.size());
                 runRound(fault, nodes.get(random.nextInt(nodes.size())), store);
                 assertNoOverlappingSingletons();
             }
