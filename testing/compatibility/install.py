@@ -10,6 +10,7 @@ from pathlib import Path
 from .processes import Skipped, run
 
 KUBERNETES = "k8s.io/kubernetes"
+MAVEN = Path(__file__).resolve().parents[2] / "node/src/main/scripts/maven.sh"
 
 
 def build_kubernetes(package, version, directory):
@@ -85,5 +86,5 @@ def install(source, directory):
                 f"<dependencies><dependency><groupId>{group}</groupId><artifactId>{name}</artifactId><version>{version}</version>"
                 "</dependency></dependencies></project>")  # fmt: skip
             plugin = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath"
-            run("mvn", "-q", plugin, "-Dmdep.outputFile=classpath", cwd=directory)
+            run(MAVEN, "-q", plugin, "-Dmdep.outputFile=classpath", cwd=directory)
             return ["java", "-cp", (directory / "classpath").read_text(), source]

@@ -38,25 +38,27 @@ lock_build() {
     lock "$home/target/build.lock" "$program: waiting for another process to finish the build"
 }
 
+# Ends ensure_built because of the obstacle $1. The program can run if there is an earlier build.
+skip_build() {
+    [ -d "$dist/lib" ] || { echo "$program: cannot build: $1"; exit 1; }
+    echo "$program: warning: the sources have changed since the last build, but $1"
+    exit
+}
+
 # ensure_built PROGRAM DIST: builds all programs unless DIST is up to date. Returns 1 if PROGRAM cannot run.
 ensure_built() (
-    program=$1 dist=$2 log=$home/target/build.log
+    program=$1 dist=$2 log=$home/target/build.log maven=$home/node/src/main/scripts/maven.sh
     [ -n "${ACTD_NO_REBUILD-}" ] && [ -d "$dist/lib" ] && exit
     is_up_to_date "$dist" && exit
     exec >&2 </dev/null
 
-    obstacle=
-    command -v mvn >/dev/null || obstacle='mvn is not on the PATH'
-    [ -x "$jdk/bin/javac" ] || obstacle="$jdk is not a full JDK"
-    [ -w "$home" ] || obstacle="$home is not writable"
-    if [ -n "$obstacle" ]; then
-        [ -d "$dist/lib" ] || { echo "$program: cannot build: $obstacle"; exit 1; }
-        echo "$program: warning: the sources have changed since the last build, but $obstacle"
-        exit
-    fi
+    [ -w "$home" ] || skip_build "$home is not writable"
+    [ -x "$jdk/bin/javac" ] || skip_build "$jdk is not a full JDK"
 
     lock_build || exit
     is_up_to_date "$dist" && exit
+    # A download of Maven that fails must not cost the existing build, so it comes first.
+    "$maven" --version >/dev/null 9>&- || skip_build 'no recent mvn is on the PATH, and the Maven wrapper has failed'
 
     [ ! -d "$dist/lib" ] || echo "$program: the sources have changed since the last build"
     echo "$program: building actd, actdctl and actdutl; Maven's output is in $log"
@@ -68,8 +70,8 @@ ensure_built() (
     # A running member keeps the deleted jars open. Overwriting them would break it.
     rm -rf node/target/actd cli/target/tools
     # On this JDK Maven compiles in its own JVM, which exits before C2 would pay off.
-    export JAVA_HOME="$jdk" MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS-}"
-    mvn -B -T 2 -Dmaven.test.skip -pl node,cli -am package 2>&1 9>&- | tee "$log" | print_progress
+    export MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS-}"
+    "$maven" -B -T 2 -Dmaven.test.skip -pl node,cli -am package 2>&1 9>&- | tee "$log" | print_progress
     if ! grep -q 'BUILD SUCCESS' "$log"; then
         grep -m 20 '^\[ERROR\]' "$log" || tail -n 20 "$log"
         echo "$program: the build failed; see $log"

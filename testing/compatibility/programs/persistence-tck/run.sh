@@ -1,7 +1,7 @@
 # Runs the TCK that the calling script needs. That script sets toolkit, its Java package, and the modules in clients to test.
 set -eu
 . "$ACTD/node/src/main/scripts/find-jdk.sh"
-command -v mvn >/dev/null && [ -x "$jdk/bin/javac" ] || { echo "skipped: needs mvn and a JDK"; exit 0; }
+[ -x "$jdk/bin/javac" ] || { echo "skipped: needs a JDK"; exit 0; }
 
 # Building here would replace jars that the running members use.
 jars=
@@ -10,7 +10,7 @@ for module in $modules; do
     sources=$module/src/main
     [ "$module" != akka ] || sources="$sources pekko/src/main pekko-persistence/src/main"
     if [ ! -f "$jar" ] || [ -n "$(cd "$ACTD/clients" && find $sources -type f -newer "$jar")" ]; then
-        echo "skipped: run mvn -DskipTests package first"
+        echo "skipped: run ./mvnw -DskipTests package first"
         exit 0
     fi
     jars=$jars:$jar
@@ -18,7 +18,7 @@ done
 
 here=${0%/*}/persistence-tck
 needs=$(sed -n 's/^# needs: //p' "$0")
-mvn -q -B -f "$here/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
+"$ACTD/node/src/main/scripts/maven.sh" -q -B -f "$here/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
     -Dtoolkit="$toolkit" -Dtoolkit.group="${needs%%:*}" -Dtoolkit.version="${needs##*:}" \
     -Dmdep.outputFile="$PWD/classpath" >log 2>&1 || { cat log; exit 1; }
 classpath=classes$jars:$(cat classpath)

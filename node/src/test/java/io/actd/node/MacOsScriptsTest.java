@@ -45,6 +45,7 @@ class MacOsScriptsTest {
                 """, ROOT.toString()));
         jdk("jdk", 25);
         program("programs/mvn", """
+                case $* in *--version) echo Apache Maven 99.0.0 && exit ;; esac
                 echo build >>builds
                 mkdir -p raft/target && : >raft/target/written-by-$$
                 while [ -e hold ]; do sleep 0.05; done
@@ -127,6 +128,15 @@ class MacOsScriptsTest {
                 grep -q Actdutl second
                 test ! -e "$truncated"
                 """);
+    }
+
+    @Test
+    void noMavenAtAll_earlierBuildRuns() throws Exception {
+        onMacOs("mvn && : >raft/src/main/changed");
+        program("programs/mvn", "exit 127");
+        program("mvnw", "exit 1");
+        var output = onMacOs("sh bin/actdctl");
+        assertTrue(output.contains("the Maven wrapper has failed") && output.contains("Actdctl"), output);
     }
 
     @Test

@@ -56,10 +56,11 @@ class LintTest {
     }
 
     @Test
-    void faultsOnlyInOlderFiles_pass() throws Exception {
+    void faultsOnlyInOlderFilesAndTheMavenWrapper_pass() throws Exception {
         write("old.js", "missing();\nalsoMissing();\n");
         assertEquals(0, run("git", "mv", "old.py", "moved.py").status());
         write("new.go", "package lint\n\n// New is exported.\nfunc New() {}\n");
+        write("mvnw", "#!/bin/sh\nrm $1\n");
         write("untyped_test.py", "def untyped(x):\n    return x\n");
         assertEquals(new Outcome(0, "python: 1 checked, no findings\ngo: 1 checked, no findings\n"), lint("HEAD"));
     }

@@ -23,22 +23,23 @@ import java.util.stream.Stream;
  * <p>A failed round keeps its output and the logs of its servers in {@code multi-jvm-tests/target/soak/SEED}.
  */
 final class RealProcesses {
+    private static final String MAVEN = "node/src/main/scripts/maven.sh";
     private static final Duration COMMAND_TIMEOUT = Duration.ofHours(5);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
     /** All tests of all modules except {@code multi-jvm-tests}, whose fault tests would take hours at this scale. */
-    private static final String FULL_TESTS = """
-            mvn -B -pl '!multi-jvm-tests' verify -Pnightly -Dactd.windows=10000 \
+    private static final String FULL_TESTS = MAVEN + " " + """
+            -B -pl '!multi-jvm-tests' verify -Pnightly -Dactd.windows=10000 \
             -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dfaults.scale=8 -Djoin.rounds=50""";
 
     /** The Pekko plugins again, with the newest Pekko and against etcd. */
-    private static final String PLUGIN_TESTS = """
-            mvn -B -pl clients/pekko-persistence -am verify -Pnightly -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
+    private static final String PLUGIN_TESTS = MAVEN + " " + """
+            -B -pl clients/pekko-persistence -am verify -Pnightly -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
             -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' \
             -Dfailsafe.failIfNoSpecifiedTests=false""";
 
-    private static final String MULTI_JVM_TESTS = """
-            mvn -B -Daot.skip=false -pl multi-jvm-tests -am verify -Pnightly -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
+    private static final String MULTI_JVM_TESTS = MAVEN + " " + """
+            -B -Daot.skip=false -pl multi-jvm-tests -am verify -Pnightly -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
             -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
 
     /** The multi-JVM tests that depend on the storage engine. */
@@ -78,7 +79,7 @@ final class RealProcesses {
 
     /** Packages actd; returns true if that succeeded. */
     boolean build() throws IOException {
-        var packaging = "mvn -B -q -Daot.skip=false -DskipTests -pl node,cli,multi-jvm-tests -am package";
+        var packaging = MAVEN + " -B -q -Daot.skip=false -DskipTests -pl node,cli,multi-jvm-tests -am package";
         var log = Files.createDirectories(target.resolve("soak")).resolve("package.log");
         boolean ok = succeeds(packaging, log);
         if (!ok) System.out.println("multi-JVM tests: packaging failed, see " + log);
@@ -142,7 +143,7 @@ final class RealProcesses {
         for (var testName : round.testNames()) {
             for (var report : reports(testName)) Files.delete(report);
         }
-        boolean ok = succeeds("exec mvn " + round.arguments(logs), logs.resolve("output.log"));
+        boolean ok = succeeds("exec " + MAVEN + " " + round.arguments(logs), logs.resolve("output.log"));
         var counts = countsSince(before);
         counts.put(Totals.MINUTES, Math.round((System.nanoTime() - startNanos) / 60e9));
         if (!ok) counts.putIfAbsent(Totals.FAILED, 1L); // the build failed, or the round timed out
