@@ -13,7 +13,7 @@ spec:
   automountServiceAccountToken: {{ $.Values.serviceAccount.automount }}
   {{- /* A Service named etcd would add variables that look like flags. */}}
   enableServiceLinks: false
-  {{- /* A parent chart's values cannot delete a default with null (findings/helm-ignores-null-in-a-parent-chart.sh). */}}
+  {{- /* In Helm 4.2, a parent chart's values cannot delete a default with null. */}}
   {{- $context := dict }}
   {{- range $field, $value := $.Values.podSecurityContext }}{{ if toString $value }}{{ $_ := set $context $field $value }}{{ end }}{{ end }}
   securityContext: {{- toYaml $context | nindent 4 }}

@@ -266,10 +266,7 @@ class StreamCallsTest {
         assertEquals(700, merged(counted).getCount());
     }
 
-    /**
-     * etcd 3.7.1 gives these orders and errors, but sorts only within a chunk
-     * (findings/etcd-range-stream-sorts-each-chunk.sh).
-     */
+    /** etcd 3.7.1 gives these orders and errors, but sorts only within a chunk. */
     @Test
     void rangeStreamWithASortTarget_sortsAcrossChunksUnlessItHasAnOrder() throws Exception { // spec RS-2, RS-9
         for (var put : List.of("c9", "a9", "d2", "b1", "a9", "c4", "a3")) {

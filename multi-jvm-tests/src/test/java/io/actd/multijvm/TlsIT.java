@@ -90,7 +90,7 @@ class TlsIT {
         });
     }
 
-    /** etcdctl 3.7.1 and curl, which etcd 3.7.1 accepts (findings/netty-boringssl-asks-for-fewer-client-keys.sh). */
+    /** etcdctl 3.7.1 and curl, which etcd 3.7.1 accepts. */
     @Test
     void clientCertificateWithEd25519Key_isServedOverGrpcAndJson() {
         cluster.ca().issue("bob", "bob", Duration.ofDays(1), TestCa.keys("Ed25519", 0), true);

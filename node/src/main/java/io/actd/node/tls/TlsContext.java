@@ -169,7 +169,7 @@ public final class TlsContext {
     /**
      * Returns whether to use BoringSSL where possible, which by default is only without client certificates. Netty
      * cannot make BoringSSL ask for every type of client key, and a client reveals its key only after the provider is
-     * chosen (findings/netty-boringssl-asks-for-fewer-client-keys.sh).
+     * chosen.
      */
     private boolean prefersOpenSsl() {
         return switch (settings.protocol().provider()) {

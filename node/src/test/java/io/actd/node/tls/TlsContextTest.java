@@ -231,10 +231,7 @@ class TlsContextTest {
         }
     }
 
-    /**
-     * etcd 3.7.1 accepts these keys; netty-tcnative 2.0.86 does not
-     * (findings/netty-boringssl-asks-for-fewer-client-keys.sh).
-     */
+    /** etcd 3.7.1 accepts these keys; netty-tcnative 2.0.86 does not. */
     @ParameterizedTest
     @CsvSource({"Ed25519,0,TLSv1.2", "Ed25519,0,TLSv1.3", "EC,521,TLSv1.2", "EC,521,TLSv1.3"})
     void clientKeyOfAnotherTypeThanItsCa_isAcceptedByDefault(String algorithm, int bits, String version)

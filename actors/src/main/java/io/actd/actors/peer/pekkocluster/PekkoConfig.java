@@ -73,7 +73,7 @@ public final class PekkoConfig {
         // Pekko would reject a list if an embedding application runs with -Dpekko.cluster.roles.0.
         var roles =
                 ConfigFactory.parseMap(zone.isEmpty() ? Map.of() : Map.of("pekko.cluster.roles.0", ZONE_ROLE + zone));
-        // Pekko rejects a dot in the pre-release part (findings/pekko-version-is-not-semantic.sh).
+        // Pekko 1.7.0 rejects a dot in the pre-release part.
         var parts = release.replaceFirst("\\+.*", "").split("-", 2);
         var version = parts.length == 1 ? parts[0] : parts[0] + "-" + parts[1].replace('.', '-');
         return roles.withFallback(ConfigFactory.parseMap(Map.of("pekko.cluster.app-version", version)));

@@ -127,7 +127,7 @@ class KubernetesDecoderTest {
                 """, yaml(stored("future/v9", "Thing", object)));
     }
 
-    /** kubectl has no fixed order for these (findings/kubectl-yaml-key-order-varies.sh). */
+    /** kubectl has no fixed order for these. */
     @Test
     void keysWithDigitsAndLetters_haveOneOrder() {
         for (var keys : Collections2.permutations(List.of("1a", "2", "10"))) {
