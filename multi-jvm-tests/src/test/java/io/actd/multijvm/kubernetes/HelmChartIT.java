@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.actd.multijvm.server.ExternalCommand;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The chart with Helm 4.2 and kube-apiserver 1.34.3, which keeps its objects in actd. {@link KubeletIT} runs the pods.
+ * The chart with Helm 4.2 and kube-apiserver 1.34.3, which keeps its objects in etcd. {@link KubeletIT} runs the pods.
  */
 @Tag("slow")
 class HelmChartIT {
@@ -44,7 +45,8 @@ class HelmChartIT {
 
     @BeforeAll
     static void startKubernetes() throws IOException {
-        api = new KubeApiServer(servers.newDirectory(), servers.start().config().clientUrl());
+        var store = servers.start(ServerUnderTest.ETCD);
+        api = new KubeApiServer(servers.newDirectory(), store.config().clientUrl());
         api.create(Files.readString(RESOURCES.resolve("cluster.yaml")));
         api.kubectl("wait", "--for=condition=established", "--timeout=2m", "crd", "--all");
     }

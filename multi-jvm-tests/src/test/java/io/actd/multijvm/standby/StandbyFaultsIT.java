@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 class StandbyFaultsIT extends StandbyTestBase {
     @Test
     void sourceWithAnotherHistory_stopsTheStandbyUntilItIsSeededAgain() throws IOException {
+        withoutSecurity();
         var etcd = startSource(ServerUnderTest.ETCD, 1);
         try (var link = new TcpProxy(urls(source))) {
             etcd.put("a", "old");
@@ -69,15 +71,19 @@ class StandbyFaultsIT extends StandbyTestBase {
                 awaitEqualContents(); // a compaction of a revision that the standby lacks would stop it
                 client.compact(revision);
             }
-            diverge(link, "no longer has its compaction", () -> {
+            stopStandby(link, "no longer has its compaction", () -> {
                 restoreSource(beforeCompaction, " --initial-cluster-token=other");
                 for (int i = 0; i < 5; i++) etcd.put("c", "1");
             });
+            fails("standby-stopped", actdctl(standby.member(0), "doctor"));
+            succeeds(actdctl(standby.member(0), "standby reseed"));
+            awaitPhase(Phase.FOLLOWING);
         }
     }
 
     @Test
     void sourceWhoseRevisionJumps_isFollowedUnlessTheStandbyHasALostRevision() throws IOException {
+        withoutSecurity();
         var actd = startSource(ServerUnderTest.ACTD, 1);
         try (var link = new TcpProxy(urls(source))) {
             actd.put("a", "1");
@@ -112,6 +118,12 @@ class StandbyFaultsIT extends StandbyTestBase {
     }
 
     private void diverge(TcpProxy link, String reason, Runnable change) throws IOException {
+        stopStandby(link, reason, change);
+        change(standby.member(0), Action.RESEED);
+        awaitPhase(Phase.FOLLOWING);
+    }
+
+    private void stopStandby(TcpProxy link, String reason, Runnable change) throws IOException {
         awaitEqualContents();
         var before = Contents.of(standby.member(0));
         link.rejectConnections();
@@ -120,10 +132,7 @@ class StandbyFaultsIT extends StandbyTestBase {
         assertContains(reason, awaitPhase(Phase.STOPPED).getState().getProblem());
         assertEquals(before, Contents.of(standby.member(0)));
         fails("its phase is stopped", () -> change(standby.member(0), Action.PROMOTE));
-        fails("the source works", actdctl(standby.member(0), "standby promote --force"));
-        fails("standby-stopped", actdctl(standby.member(0), "doctor"));
-        succeeds(actdctl(standby.member(0), "standby reseed"));
-        awaitPhase(Phase.FOLLOWING);
+        fails("the source works", () -> promoteByForce(standby.member(0)));
     }
 
     @Test
@@ -153,12 +162,20 @@ class StandbyFaultsIT extends StandbyTestBase {
     }
 
     @Test
-    void sourceDeletesAndCompactsDuringAnInterruptedSeeding_copyIsEqual() {
-        try (var client = startSource(ServerUnderTest.ETCD, 1).connect()) {
+    void sourceIsDownAtFirstAndCompactsDuringAnInterruptedSeeding_copyIsEqual() {
+        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        try (var client = etcd.connect()) {
             fill(client, 20_000, 100, 1000);
-            var config = configureStandby(1, Map.of()).getFirst();
-            var actd = servers.launch(config.withEnvironment(FailpointSchedule.environment("wal-in-sync=sleep(200)")))
-                    .awaitReady();
+        }
+        etcd.kill9();
+        var config = configureStandby(1, Map.of()).getFirst();
+        var slowDisk = FailpointSchedule.environment("wal-in-sync=sleep(200)");
+        standby = Members.start(servers, List.of(config.withEnvironment(slowDisk)));
+        var actd = standby.member(0);
+        awaitStatus("the problem", status -> !status.getState().getProblem().isEmpty());
+        fails("standby-seeding", actdctl(actd, "doctor"));
+
+        try (var client = etcd.restart().connect()) {
             Await.until("a part is copied", () -> actd.puts() > 10);
             actd.kill9();
             assertFalse(actd.log().tail(100).contains("is following"));
@@ -177,18 +194,6 @@ class StandbyFaultsIT extends StandbyTestBase {
                 assertEquals(19_999, copy.all(compacted).getCount());
             }
         }
-    }
-
-    @Test
-    void sourceIsDownAtTheFirstStart_standbyWaitsAndSaysSo() {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        etcd.put("a", "1");
-        etcd.kill9();
-        standby = Members.start(servers, configureStandby(1, Map.of()));
-        awaitStatus("the problem", status -> !status.getState().getProblem().isEmpty());
-        fails("standby-seeding", actdctl(standby.member(0), "doctor"));
-        etcd.restart();
-        awaitEqualContents();
     }
 
     @Test
@@ -212,6 +217,7 @@ class StandbyFaultsIT extends StandbyTestBase {
 
     @Test
     void deleteOfManyKeysAndLargeBacklog_fitASmallHeap() {
+        withoutSecurity();
         int keys = TestSize.of(50_000, 1_000_000);
         int backlogMegabytes = TestSize.of(140, 200);
         var etcd = startSource(
@@ -246,6 +252,7 @@ class StandbyFaultsIT extends StandbyTestBase {
 
     @Test
     void standbyReturnsWithABacklog_costsTheSourceOneRoundOrOneSnapshot() {
+        withoutSecurity();
         var etcd = startSource(ServerUnderTest.ETCD, 1, "--unsafe-no-fsync");
         var actd = startStandby(1);
         actd.terminate();
@@ -286,15 +293,20 @@ class StandbyFaultsIT extends StandbyTestBase {
     }
 
     @Test
-    void sourceOutgrowsALimit_standbyNamesItAndContinuesOnceItIsRaised() {
+    void sourceOutgrowsALimit_standbyNamesItAndRefusesATakeoverUntilItIsRaised() {
         var etcd = startSource(ServerUnderTest.ETCD, 1);
         var actd = startStandby(1, "--max-request-bytes=1000");
         etcd.put("a", "x".repeat(2000));
         awaitStatus("the problem", status -> status.getState().getProblem().contains("raise --max-request-bytes"));
+        // The command waits for the lag to shrink, so the other checks run meanwhile.
+        var takeover = CompletableFuture.runAsync(
+                () -> fails("it lags by 1 revisions", () -> change(actd, Action.PROMOTE)), Thread::startVirtualThread);
         try (var client = actd.connect()) {
             fails("may lack changes", () -> client.get("a"));
         }
         fails("standby-behind", actdctl(actd, "doctor"));
+        takeover.join();
+        assertEquals(0, awaitPhase(Phase.FOLLOWING).getState().getFenceId());
         actd.terminate();
         actd.relaunch(actd.config().with("--max-request-bytes=3000"));
         awaitEqualContents();

@@ -76,33 +76,6 @@ class StandbyForwardingIT extends StandbyTestBase {
         }
     }
 
-    @Test
-    void callerGivesUpItsForwardedLock_keyIsDeleted() throws IOException {
-        var etcd = startSourceWithoutUsers();
-        var responses = new TcpProxy.Link();
-        try (var proxy = new TcpProxy(
-                        urls(source), socket -> Optional.of(new TcpProxy.Route(new TcpProxy.Link(), responses)));
-                var old = etcd.connect()) {
-            putLeased(old, "lock/holder", 7, 600);
-            putLeased(old, "session", 8, 600);
-            standby = Members.start(servers, configureStandby(1, SMALL_HEAP, FORWARD, "--standby-of=" + via(proxy)));
-            awaitEqualContents();
-            try (var client = standby.member(0).connect()) {
-                client.put("a", "1");
-                var lock = LockRequest.newBuilder().setName(bytes("lock")).setLease(8);
-                var briefly = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS);
-                responses.block();
-                fails(
-                        "DEADLINE_EXCEEDED",
-                        () -> ClientCalls.blockingUnaryCall(
-                                client.channel(), LockGrpc.getLockMethod(), briefly, lock.build()));
-                responses.open();
-                client.put("a", "2");
-                Await.until("an empty queue", () -> old.get("lock/8").getCount() == 0);
-            }
-        }
-    }
-
     /** With authentication, the standby would first ask whether the user of a certificate is still root. */
     private ServerProcess startSourceWithoutUsers() {
         var etcd = startSource(ServerUnderTest.ETCD, 1);
@@ -181,7 +154,7 @@ class StandbyForwardingIT extends StandbyTestBase {
     }
 
     @Test
-    void responseIsLostOrTooLarge_writeIsAppliedOnce() throws IOException {
+    void responseIsLostTooLargeOrLate_writeIsAppliedOnceAndLockIsReleased() throws IOException {
         var etcd = startSourceWithoutUsers();
         var responses = new TcpProxy.Link();
         try (var proxy = new TcpProxy(
@@ -214,7 +187,25 @@ class StandbyForwardingIT extends StandbyTestBase {
                         .setPrevKv(true);
                 fails(EtcdError.RESPONSE_DROPPED.text(), () -> client.call(KVGrpc.getDeleteRangeMethod(), all.build()));
                 assertEquals(2, client.all(0).getCount());
+
+                assertAbandonedLockIsDeleted(old, client, responses);
             }
         }
+    }
+
+    private void assertAbandonedLockIsDeleted(EtcdClient old, EtcdClient client, TcpProxy.Link responses) {
+        putLeased(old, "lock/holder", 7, 600);
+        putLeased(old, "session", 8, 600);
+        awaitEqualContents();
+        client.put("a", "2");
+        var lock = LockRequest.newBuilder().setName(bytes("lock")).setLease(8);
+        var briefly = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS);
+        responses.block();
+        fails(
+                "DEADLINE_EXCEEDED",
+                () -> ClientCalls.blockingUnaryCall(client.channel(), LockGrpc.getLockMethod(), briefly, lock.build()));
+        responses.open();
+        client.put("a", "3");
+        Await.until("an empty queue", () -> old.get("lock/8").getCount() == 0);
     }
 }

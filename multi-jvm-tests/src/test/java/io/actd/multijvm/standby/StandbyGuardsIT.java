@@ -6,18 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
-import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.multijvm.server.Servers;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
-import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.protocol.extension.StandbyStatus.SourceFailure;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TcpProxy;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,7 +66,7 @@ class StandbyGuardsIT extends StandbyTestBase {
                             && status.getState().getUsersOutdated());
             fails("rejects its credentials", etcdctl(actd, "get a --consistency=s"));
             fails("rejects the certificate of the standby", actdctl(actd, "doctor"));
-            fails("the source works", actdctl(actd, "standby promote --force --ignore-clients"));
+            fails("the source works", () -> promoteByForce(actd));
             restartSource(usual);
             awaitEqualContents();
         }
@@ -80,7 +75,7 @@ class StandbyGuardsIT extends StandbyTestBase {
         awaitStatus("the failure", status -> status.getSourceFailure() == SourceFailure.UNREACHABLE);
         fails("standby-cannot-forward", actdctl(actd, "doctor"));
         succeeds(etcdctl(actd, "get a --consistency=s"));
-        succeeds(actdctl(actd, "standby promote --force"));
+        promoteByForce(actd);
     }
 
     private void restartSource(ServerConfig config) {
@@ -100,37 +95,9 @@ class StandbyGuardsIT extends StandbyTestBase {
             // The proxy accepts connections and closes them, which is neither a rejection nor the end of the source.
             etcd.kill9();
             awaitStatus("the failure", status -> status.getSourceFailure() == SourceFailure.UNKNOWN);
-            fails("may still serve clients", actdctl(actd, "standby promote --force"));
+            fails("may still serve clients", () -> promoteByForce(actd));
             succeeds(etcdctl(actd, "get a --consistency=s"));
             succeeds(actdctl(actd, "standby promote --force --ignore-clients"));
         }
-    }
-
-    @Test
-    void takeoverIsFinished_lostDiskAndRestoredBackupIgnoreTheFlags() throws IOException {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        succeeds(etcdctl(etcd, "user add copier:pw"));
-        succeeds(etcdctl(etcd, "user grant-role copier root"));
-        etcd.put("a", "1");
-        var password = Files.writeString(servers.newDirectory().resolve("password"), "pw");
-        String[] login = {"--standby-user=copier", "--standby-password-file=" + password};
-        var actd = startStandby(3, login);
-        change(actd, Action.PROMOTE);
-        etcd.kill9();
-        change(actd, Action.FINISH);
-        Files.delete(password);
-
-        var lost = standby.follower();
-        lost.kill9();
-        Servers.delete(lost.config().dataDir());
-        assertEquals("1", lost.restart().get("a"));
-
-        var snapshot = snapshot(lost);
-        standby.members().forEach(ServerProcess::kill9);
-        var restored = configureStandby(1, Map.of(), login).getFirst();
-        succeeds("../bin/actdutl snapshot restore " + snapshot + restoreFlags(restored));
-        standby = Members.start(servers, List.of(restored));
-        awaitPhase(Phase.FINISHED);
-        standby.member(0).put("a", "2");
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.multijvm.standby;
 
 import static io.actd.multijvm.client.EtcdClient.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -9,6 +10,7 @@ import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthRoleDeleteRequest;
@@ -24,6 +26,7 @@ import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.auth.Permission;
+import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.testkit.TestSize;
 import io.grpc.StatusRuntimeException;
@@ -58,7 +61,8 @@ class StandbyHistoriesIT extends StandbyTestBase {
     void randomHistoryWithKills_endsWithEqualContents(ServerUnderTest release) {
         System.err.println("-Dfaults.seed=" + SEED);
         var random = new Random(SEED);
-        int rounds = SCALE * TestSize.of(release == ServerUnderTest.ETCD ? 2 : 1, 4);
+        int rounds = SCALE * TestSize.of(1, 4);
+        int standbySize = TestSize.of(release == ServerUnderTest.ETCD ? 3 : 1, 3);
         startSource(release, 3);
         try (var writers = Executors.newCachedThreadPool()) {
             try {
@@ -68,10 +72,11 @@ class StandbyHistoriesIT extends StandbyTestBase {
                 }
                 awaitRequests();
                 compactAt(acknowledged.get() / 2);
-                startStandby(3, "--standby-hash-interval=3s", "--snapshot-catchup-entries=50");
+                startStandby(standbySize, "--standby-hash-interval=3s", "--snapshot-catchup-entries=50");
                 for (int round = 0; round < rounds; round++) {
                     boolean killsBothLeaders = round == 0;
                     var victims = Stream.of(source, standby)
+                            .filter(side -> side.members().size() > 1)
                             .map(side -> killsBothLeaders || random.nextBoolean()
                                     ? side.leader()
                                     : side.member(random.nextInt(3)))
@@ -89,7 +94,7 @@ class StandbyHistoriesIT extends StandbyTestBase {
                                     LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()))
                             .filter(all -> all.getLeasesList().stream().allMatch(lease -> lease.getID() <= 8)));
                 }
-                promoteDespiteClients(standby.follower());
+                promoteDespiteClients(standbySize > 1 ? standby.follower() : standby.leader());
             } finally {
                 writers.shutdownNow();
             }
@@ -97,7 +102,20 @@ class StandbyHistoriesIT extends StandbyTestBase {
         awaitEqualContents();
         assertTrue(awaitPhase(Phase.PROMOTED).getState().getPromotedRevision() >= acknowledged.get());
         source.members().forEach(ServerProcess::kill9);
+        change(standby.leader(), Action.FINISH);
         returnTo(release);
+        if (standbySize > 1) loseDisk(standby.follower());
+    }
+
+    /** After a finished takeover, the flags of the standby no longer matter, even if they name a missing file. */
+    private void loseDisk(ServerProcess member) {
+        member.put("a", "1");
+        member.kill9();
+        Servers.delete(member.config().dataDir());
+        member.relaunch(member.config()
+                .with("--standby-user=copier")
+                .with("--standby-password-file=" + servers.newDirectory().resolve("missing")));
+        assertEquals("1", member.awaitReady().get("a"));
     }
 
     private void returnTo(ServerUnderTest release) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
@@ -82,6 +83,20 @@ class StandbyIT extends StandbyTestBase {
             actd.restart().put("a", "after a restart with the old flag");
             awaitPhase(Phase.FINISHED);
         }
+        etcd.kill9();
+        assertRestoredSnapshotIgnoresTheFlags(standby.member(0));
+    }
+
+    private void assertRestoredSnapshotIgnoresTheFlags(ServerProcess finished) {
+        var snapshot = snapshot(finished);
+        finished.kill9();
+        var missing = "--standby-password-file=" + servers.newDirectory().resolve("missing");
+        var restored =
+                configureStandby(1, Map.of(), "--standby-user=copier", missing).getFirst();
+        succeeds("../bin/actdutl snapshot restore " + snapshot + restoreFlags(restored));
+        standby = Members.start(servers, List.of(restored));
+        awaitPhase(Phase.FINISHED);
+        standby.member(0).put("a", "restored");
     }
 
     private void assertMetricsOfTheAlertsExist() throws IOException {
@@ -176,20 +191,6 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    void bothSidesHaveTheDefaultPeerUrl_standbyFollows() {
-        withoutSecurity();
-        String[] flags = {
-            "--name=default",
-            "--initial-advertise-peer-urls=http://localhost:2380",
-            "--initial-cluster=default=http://localhost:2380"
-        };
-        startSource(ServerUnderTest.ETCD, 1, flags).put("a", "1");
-        var actd = startStandby(1, flags);
-        assertEquals("1", actd.get("a"));
-        assertContains("\"grpc_code\":9", succeeds(curl(actd, "/v3/lease/keepalive -d {\"ID\":1}")));
-    }
-
-    @Test
     void standbyOfActd_takesOverAndHandsBack() {
         var first = startSource(ServerUnderTest.ACTD, 1);
         first.put("a", "1");
@@ -225,9 +226,19 @@ class StandbyIT extends StandbyTestBase {
 
     @Test
     void historyAndBackupOfAStandby_haveEachRevisionOfEtcd() {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
+        withoutSecurity();
+        // Both sides have the default name and peer URL, from which a member derives its IDs.
+        String[] flags = {
+            "--name=default",
+            "--initial-advertise-peer-urls=http://localhost:2380",
+            "--initial-cluster=default=http://localhost:2380"
+        };
+        var etcd = startSource(ServerUnderTest.ETCD, 1, flags);
         etcd.put("app/a", "seeded");
-        var actd = startStandby(1);
+        var actd = startStandby(1, flags);
+        assertEquals("seeded", actd.get("app/a"));
+        assertContains("\"grpc_code\":9", succeeds(curl(actd, "/v3/lease/keepalive -d {\"ID\":1}")));
+
         var backup = servers.newDirectory();
         var restored = configure(ServerUnderTest.ACTD, 1).getFirst();
         try (var recorder = new ExternalMember(

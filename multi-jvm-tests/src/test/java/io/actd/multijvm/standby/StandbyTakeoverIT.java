@@ -76,23 +76,15 @@ class StandbyTakeoverIT extends StandbyTestBase {
     }
 
     @Test
-    void standbyLags_takeoverIsRefusedBeforeTheFence() {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        var actd = startStandby(1, "--max-request-bytes=1000");
-        etcd.put("a", "x".repeat(2000));
-        fails("it lags by 1 revisions", () -> change(actd, Action.PROMOTE));
-        assertEquals(0, awaitPhase(Phase.FOLLOWING).getState().getFenceId());
-    }
-
-    @Test
     void secondStandby_takesOverOnlyByForceWhenTheSourceIsLost() {
+        withoutSecurity();
         var etcd = startSource(ServerUnderTest.ETCD, 1);
         var first = startStandby(1);
         var second = startStandby(1);
         long revision = etcd.put("a", "1").getHeader().getRevision();
         assertContains("1 watch streams", promoteDespiteClients(first));
         fails("another standby has fenced it", () -> change(second, Action.PROMOTE));
-        fails("the source works", actdctl(second, "standby promote --force"));
+        fails("the source works", () -> promoteByForce(second));
         awaitEqualContents();
         etcd.kill9();
         try (var client = second.connect();

@@ -288,6 +288,12 @@ abstract class StandbyTestBase {
                 StandbyChangeRequest.newBuilder().setAction(Action.PROMOTE).setIgnoreClients(true));
     }
 
+    static String promoteByForce(ServerProcess member) {
+        return change(
+                member,
+                StandbyChangeRequest.newBuilder().setAction(Action.PROMOTE).setForce(true));
+    }
+
     private static String change(ServerProcess member, StandbyChangeRequest.Builder request) {
         try (var client = member.connect()) {
             return String.join(

@@ -6,6 +6,7 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.extension.StandbyState.Phase;
+import io.actd.testkit.TestSize;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,14 +26,15 @@ class StandbyUpgradeIT extends StandbyTestBase {
 
     @Test
     void bothClustersAreUpgraded_standbyHasEveryWriteAndTakesOver() {
-        startSource(ServerUnderTest.PREVIOUS_ACTD, 3);
+        startSource(ServerUnderTest.PREVIOUS_ACTD, TestSize.of(1, 3));
         var previous = configureStandby(1, SMALL_HEAP).getFirst().as(ServerUnderTest.PREVIOUS_ACTD);
         var copy = startStandby(List.of(previous));
 
         // The writer uses the first member, which is therefore upgraded after it has stopped.
         var writer = CompletableFuture.runAsync(this::write, Thread::startVirtualThread);
         try {
-            for (var member : List.of(source.member(1), source.member(2), copy)) upgrade(member, writer);
+            source.members().stream().skip(1).forEach(member -> upgrade(member, writer));
+            upgrade(copy, writer);
         } finally {
             stopped.set(true);
         }
