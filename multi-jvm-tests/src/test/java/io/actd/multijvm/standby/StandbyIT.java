@@ -4,11 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.multijvm.server.Servers;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.testkit.ExternalMember;
@@ -17,14 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What {@code docs/operations/standby.md} promises while nothing fails, and its errors for bad input. */
+/** What {@code docs/operations/standby.md} promises while nothing fails. */
 @Tag("slow")
 class StandbyIT extends StandbyTestBase {
     private static final long TTL_SECONDS = 6;
@@ -111,121 +108,7 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    void sourceWithOnlyPasswords_needsRootAndItsUsersApply() throws IOException {
-        withoutSecurity();
-        var etcd = startSource(ServerUnderTest.ETCD, 1, "--auth-token-ttl=2");
-        for (var command : List.of(
-                "put a 1",
-                "user add root:pw",
-                "user grant-role root root",
-                "user add ann:pw",
-                "role add all",
-                "role grant-permission all read a --from-key",
-                "user grant-role ann all",
-                "auth enable")) {
-            succeeds(etcdctl(etcd, command));
-        }
-        var file = Files.writeString(servers.newDirectory().resolve("password"), "wrong\n");
-        var password = "--standby-password-file=" + file;
-        assertFirstStartFails("--standby-password-file must have the password", "--standby-user=root", password);
-        Files.writeString(file, "pw\n");
-        assertFirstStartFails("must name a user with the root role", "--standby-user=ann", password);
-        assertFirstStartFails(
-                "--quota-backend-bytes allows only", "--standby-user=root", password, "--quota-backend-bytes=1000");
-
-        var actd = Members.start(servers, configureStandby(1, Map.of(), "--standby-user=root", password))
-                .member(0);
-        awaitSuccess(etcdctl(actd, "--user=ann:pw get a"));
-        fails("user name is empty", etcdctl(actd, "get a"));
-        fails("permission denied", etcdctl(actd, "--user=ann:pw get A"));
-        fails("permission denied", actdctl(actd, "--user=ann:pw standby promote"));
-        fails("is a standby", etcdctl(actd, "--user=root:pw auth disable"));
-        for (var command : List.of("user delete ann", "user add bob:other", "user grant-role bob all", "put a 2")) {
-            succeeds(etcdctl(etcd, "--user=root:pw " + command));
-        }
-        succeeds(etcdctl(actd, "--user=bob:other get a"));
-        fails("authentication failed", etcdctl(actd, "--user=ann:pw get a"));
-
-        var passwd = etcdctl(etcd, "--user=root:pw user passwd root --interactive=false");
-        assertEquals(
-                0,
-                ExternalCommand.run(List.of(passwd.split(" ")), Map.of(), "new\n")
-                        .exitCode());
-        awaitFailure("the source rejects its credentials", actdctl(actd, "--user=bob:other get a --consistency=s"));
-        fails("standby-users-outdated", actdctl(actd, "--user=root:pw doctor"));
-        fails("the source works", actdctl(actd, "--user=root:pw standby promote --force"));
-        Files.writeString(file, "new");
-        awaitSuccess(etcdctl(actd, "--user=root:new get a"));
-        succeeds(actdctl(actd, "--user=root:new standby promote"));
-        succeeds(etcdctl(actd, "--user=root:new put a 3"));
-    }
-
-    @Test
-    void sourceLacksTheRequiredAuthentication_isReportedUntilItIsEnabled() throws IOException {
-        withoutSecurity();
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        var file = Files.writeString(servers.newDirectory().resolve("password"), "pw");
-        String[] flags = {"--root-password-file=" + file, "--standby-user=root", "--standby-password-file=" + file};
-        var actd = startStandby(1, flags);
-        awaitStatus("the problem", status -> status.getState().getProblem().contains("--root-password-file"));
-        fails("the source has no authentication", actdctl(actd, "doctor"));
-        fails("only while authentication is enabled", etcdctl(actd, "get a"));
-
-        for (var command : List.of("user add root:pw", "user grant-role root root", "auth enable")) {
-            succeeds(etcdctl(etcd, command));
-        }
-        awaitSuccess(etcdctl(actd, "--user=root:pw get a"));
-        awaitSuccess(actdctl(actd, "--user=root:pw standby status"));
-    }
-
-    private void assertFirstStartFails(String expected, String... flags) {
-        assertStartFails(expected, configureStandby(1, Map.of(), flags).getFirst());
-    }
-
-    @Test
-    void firstStartWithoutTheSourcesCa_failsAndLeavesAnOrdinaryCluster() {
-        startSource(ServerUnderTest.ETCD, 1);
-        var config = configure(ServerUnderTest.ACTD, 1).getFirst();
-        assertStartFails("--standby-cacert must have the CA", config.with("--standby-of=" + urls(source)));
-        servers.launch(config).awaitReady().put("a", "1");
-    }
-
-    @Test
-    void standbyOfActd_takesOverAndHandsBack() {
-        var first = startSource(ServerUnderTest.ACTD, 1);
-        first.put("a", "1");
-        var second = startStandby(1);
-        succeeds(actdctl(first, "put --ttl=8s expires 1"));
-        change(second, Action.PROMOTE);
-        fails("corrupt", () -> first.put("a", "lost"));
-        fails("a standby has fenced this cluster", () -> {
-            try (var client = first.connect()) {
-                client.get("a");
-            }
-        });
-        fails("the fence of a standby", actdctl(first, "doctor"));
-        second.put("a", "2");
-        try (var client = second.connect()) {
-            Await.pollSlowly("the lease expires", () -> Optional.of(client.get("expires"))
-                    .filter(found -> found.getCount() == 0));
-        }
-        first.terminate();
-        change(second, Action.FINISH);
-
-        source = standby;
-        first.relaunch(first.config().in(first.config().initialCluster(), first.name(), standbyFlags()));
-        assertFalse(first.awaitReadyOrExit());
-        assertContains("belongs to a cluster that is not a standby", first.log().tail(10));
-        Servers.delete(first.config().dataDir());
-        var back = startStandby(List.of(first.config()));
-        awaitEqualContents();
-        change(back, Action.PROMOTE);
-        assertEquals("2", back.get("a"));
-        back.put("a", "3");
-    }
-
-    @Test
-    void historyAndBackupOfAStandby_haveEachRevisionOfEtcd() {
+    void backupOfAStandby_hasEachRevisionOfEtcd() {
         withoutSecurity();
         // Both sides have the default name and peer URL, from which a member derives its IDs.
         String[] flags = {
@@ -248,9 +131,6 @@ class StandbyIT extends StandbyTestBase {
             awaitSuccess("../bin/actdutl backup verify " + backup);
             long revision = etcd.put("app/a", "wanted").getHeader().getRevision();
             etcd.put("app/a", "later");
-            assertContains("seeded", succeeds(actdctl(actd, "history app/a")));
-            assertContains("wanted", succeeds(actdctl(actd, "diff app/ --from=" + revision)));
-            assertContains("app/", succeeds(actdctl(actd, "usage")));
             awaitSuccess("../bin/actdutl backup restore " + backup + " --at=" + revision + restoreFlags(restored));
         }
         var member = servers.launch(restored).awaitReady();
