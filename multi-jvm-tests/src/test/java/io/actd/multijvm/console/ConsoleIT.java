@@ -10,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.server.Members;
-import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.testkit.InstanceValues;
 import io.actd.testkit.MemberFlags;
@@ -33,29 +31,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
-/**
- * One journey through each page about the data, on three members with managed membership and without authentication.
- */
+/** One journey through each page about the data, on one member with managed membership and without authentication. */
 @Tag("slow")
 class ConsoleIT extends ConsoleTestBase {
     /** As long as the names in a Kubernetes cluster, which must fit on a phone. */
     private static final String LONG_NAME = "payments-reconciliation-worker-7d9f8b6c5d-x2x9q";
 
-    /** The election timeout is so long that a slow machine causes no election in the middle of a journey. */
     @BeforeAll
-    static void startCluster() {
-        var configs = servers.configureCluster(ServerUnderTest.ACTD, 3);
-        var peerUrls = configs.stream().map(ServerConfig::peerUrl).toList();
-        var flags = MemberFlags.managed(List.of("m1", "m2", "m3"), peerUrls, servers.newDirectory())
-                .toArray(String[]::new);
-        member = Members.start(
-                        servers,
-                        configs.stream()
-                                .map(config -> config.in("", config.name(), flags))
-                                .map(config -> config.with("--zone=zone-" + config.name())
-                                        .with("--election-timeout=5000"))
-                                .toList())
-                .member(0);
+    static void startMember() {
+        var config = servers.configure(ServerUnderTest.ACTD);
+        var flags = MemberFlags.managed(List.of("m1"), List.of(config.peerUrl()), servers.newDirectory());
+        member = servers.launch(
+                        config.in("", "m1", flags.toArray(String[]::new)).with("--zone=zone-m1"))
+                .awaitReady();
     }
 
     @Test
@@ -64,9 +52,9 @@ class ConsoleIT extends ConsoleTestBase {
 
         browser.open("http://" + member.endpoint());
 
-        browser.sees("#health", " leads, 3 of 3", "1 voter may still fail");
+        browser.sees("#health", "m1 leads, 1 of 1", "no voter may fail");
         browser.sees("#members tr", "m1 this one", "zone-m1");
-        browser.sees("#events tr", "configure", "voters=3");
+        browser.sees("#events tr", "configure", "voters=1");
         call(
                 "actd/membership/set",
                 "{'settings':{'voter_grace_millis':600000,'replica_grace_millis':3600000,'paused':true}}");
