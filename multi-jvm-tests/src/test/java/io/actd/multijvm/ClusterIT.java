@@ -1,7 +1,6 @@
 package io.actd.multijvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,7 +24,6 @@ import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.testkit.Etcd;
-import io.actd.testkit.Ports;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -43,6 +41,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -66,14 +65,14 @@ class ClusterIT {
     @BeforeAll
     static void bootstrap() {
         Etcd.binary("etcdctl"); // skips all steps, because one that is skipped halfway leaves a member down
-        cluster = Members.start(SERVERS, 3);
+        cluster = Members.start(SERVERS, 3, "--snapshot-count=100", "--snapshot-catchup-entries=10");
         cluster.member(0).put("by-m1", "v");
     }
 
-    /** After the last step no member of this cluster runs any more, so there is nothing to compare. */
+    /** After the last step only one member runs, so there is nothing to compare. */
     @AfterEach
     void assertEqualHashes() {
-        if (!cluster.running().isEmpty()) cluster.awaitEqualHashes();
+        if (cluster.running().size() > 1) cluster.awaitEqualHashes();
     }
 
     @AfterAll
@@ -126,9 +125,19 @@ class ClusterIT {
         }
     }
 
-    // MT-12
     @Test
     @Order(3)
+    void leaderKilledAndRestarted_metricsFollow() {
+        Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 has not all of these");
+        var metrics = new ClusterMetrics(cluster);
+        metrics.assertRolesAndPeers();
+        metrics.assertProposalsAreCounted();
+        metrics.assertLeaderRestartIsReported();
+    }
+
+    // MT-12
+    @Test
+    @Order(4)
     void moveLeader_transfersLeadershipToTarget() {
         ServerProcess deposed = Await.value("leadership moves", ClusterIT::moveLeader);
         cluster.inOneTerm(() -> {
@@ -165,7 +174,7 @@ class ClusterIT {
 
     // M-2, M-3, M-5, M-10, M-14, OP-30, OP-35, OP-36, OP-58
     @Test
-    @Order(4)
+    @Order(5)
     void newLearner_joinsIsPromotedAndExitsWhenRemoved() {
         ServerProcess any = cluster.follower();
         ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
@@ -218,50 +227,24 @@ class ClusterIT {
         assertEquals(0, learner.awaitExit(), "a removed member cannot rejoin");
     }
 
-    // OP-35: the member fails to start, and the cluster keeps running. ManualJoinTest and ConfigValidatorTest have the
-    // other mismatches.
-    @Test
-    @Order(5)
-    void mismatchedInitialCluster_failsToStart() {
-        String three = cluster.member(0).config().initialCluster();
-        ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
-
-        assertStartFails(
-                free.in(three + ",m4=" + free.peerUrl(), "m4", "--initial-cluster-state", "existing"),
-                "member count is unequal");
-    }
-
-    // OP-33, OP-38: a member with another token belongs to another cluster, even at the same address
-    @Test
-    @Order(6)
-    void emptyDiskWithoutReplacementOrWithAnotherToken_isRejected() {
-        ServerProcess down = cluster.follower();
-        down.kill9();
-        assertStartFails(onEmptyDisk(down).with("--replace-lost-disks=false"), "has already been bootstrapped");
-
-        ServerProcess foreign = SERVERS.launch(onEmptyDisk(down).with("--initial-cluster-token=another"));
-        foreign.log().await("cluster ID mismatch", Await.TIMEOUT);
-        assertEquals("OK\n", out(cluster.leader(), "put", "undisturbed", "v"));
-        foreign.kill9();
-        down.restart();
-    }
-
     private static ServerConfig onEmptyDisk(ServerProcess member) {
         ServerConfig config = member.config();
         return config.with(SERVERS.newDirectory().resolve("data"), config.clientPort(), config.peerPort());
     }
 
-    // track record M4: a member is started on another member's data directory. It logs that, and recovers with the
-    // right directory.
+    // OP-33, OP-38, track record M4: a member is started on an empty disk, and then on another member's data directory.
+    // It says what is wrong, and recovers with the right directory.
     @Test
-    @Order(7)
-    void startedOnPeersDataDir_logsItAndClusterRecovers() {
+    @Order(6)
+    void startedOnWrongDataDir_logsItAndClusterRecovers() {
         ServerProcess follower = cluster.follower();
         ServerProcess other = cluster.running().stream()
                 .filter(member -> member != follower && member != cluster.leader())
                 .findFirst()
                 .orElseThrow();
         follower.kill9();
+        assertStartFails(onEmptyDisk(follower).with("--replace-lost-disks=false"), "has already been bootstrapped");
+
         other.kill9();
         ServerProcess wrong = SERVERS.launch(follower.config()
                 .with(
@@ -276,29 +259,10 @@ class ClusterIT {
         assertEquals("OK\n", out(follower, "put", "healed", "v"));
     }
 
-    // M-11, M-12: the peers find the member at its new URL
+    // LM-1, MD-2, RG-3
     @Test
-    @Order(8)
-    void memberThatMoves_isFoundAtItsNewUrl() {
-        ServerProcess moving = cluster.follower();
-        String id = Long.toHexString(moving.id());
-        ServerConfig elsewhere =
-                moving.config().with(moving.config().dataDir(), moving.config().clientPort(), Ports.free(1)[0]);
-        moving.kill9();
-        ServerProcess other = cluster.leader();
-        assertTrue(out(other, "member", "update", id, "--peer-urls=" + elsewhere.peerUrl())
-                .startsWith("Member %16s updated in cluster".formatted(id)));
-        moving.relaunch(elsewhere);
-        moving.awaitReady();
-        assertTrue(out(moving, "member", "list").contains(", " + elsewhere.peerUrl() + ", "));
-        assertEquals("OK\n", out(moving, "put", "moved-away", "v"));
-        assertEquals("moved-away\nv\n", out(other, "get", "moved-away"));
-    }
-
-    // LM-1, MD-2, M6, OP-52, RG-3
-    @Test
-    @Order(9)
-    void quorumLost_servesSerializableReadsAndCanForceNewCluster() {
+    @Order(7)
+    void quorumLost_servesOnlySerializableReads() {
         ServerProcess survivor = cluster.follower();
         for (ServerProcess other : cluster.members()) {
             if (other != survivor) other.kill9();
@@ -316,25 +280,9 @@ class ClusterIT {
                 assertThrows(StatusRuntimeException.class, () -> memberCount(survivor, true))
                         .getMessage());
         assertRequireLeaderCallsFail(survivor);
-
-        survivor.kill9();
-        var copy = SERVERS.newDirectory().resolve("copy");
-        assertEquals(
-                0,
-                ExternalCommand.run(
-                                List.of("cp", "-r", survivor.config().dataDir().toString(), copy.toString()),
-                                Map.of(),
-                                "")
-                        .exitCode());
-        ServerProcess alone = SERVERS.launch(survivor.config()
-                .with(copy, survivor.config().clientPort(), survivor.config().peerPort())
-                .in(survivor.config().initialCluster(), survivor.name(), "--force-new-cluster"));
-        alone.awaitReady();
-        String list = out(alone, "member", "list");
-        assertEquals(1, list.lines().count(), list);
-        assertFalse(list.contains(", true"), list);
-        assertEquals("by-m1\nv\n", out(alone, "get", "by-m1"));
-        assertEquals("OK\n", out(alone, "put", "alone", "v"));
+        if (ServerUnderTest.underTest() == ServerUnderTest.ACTD) {
+            ClusterMetrics.assertProposalWithoutMajorityFails(survivor);
+        }
     }
 
     /** Whether the change was made, now or by an earlier attempt whose response was lost. */

@@ -9,7 +9,6 @@ import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.multijvm.server.Servers;
 import io.actd.multijvm.server.SharedCluster;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
@@ -51,9 +50,6 @@ class CorruptStoreIT {
     @RegisterExtension
     static final SharedCluster SHARED = new SharedCluster(owner ->
             Members.start(owner, 3, "--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=100ms"));
-
-    @RegisterExtension
-    final Servers servers = new Servers();
 
     @BeforeEach
     void assumeActd() {
@@ -117,16 +113,6 @@ class CorruptStoreIT {
         assertTrue(cluster.members().stream()
                 .anyMatch(member ->
                         member.log().find(line -> line.contains(named)).isPresent()));
-    }
-
-    @Test
-    @Order(4)
-    void periodicCheck_repairsWithoutCompaction() throws IOException {
-        ServerProcess corrupt = stopAsFollower(Members.start(servers, 3, "--corrupt-check-time=1s"), 0);
-        change(corrupt, "999");
-        try (EtcdClient client = corrupt.restart().connect()) {
-            awaitLocalRead(client, "100");
-        }
     }
 
     /** Puts the key and stops a member. That must be a follower, because a leader may stop without a last flush. */

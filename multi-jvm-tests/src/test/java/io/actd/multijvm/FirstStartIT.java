@@ -9,6 +9,7 @@ import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.SharedCluster;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
@@ -19,20 +20,28 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A member that is killed at any point of its first start must serve after a restart with the same command line. The
  * kill times are spread over the whole startup, and the full size tries many more of them.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class FirstStartIT {
-    /** How long a single member needs to start, or 0 until a test has measured it. */
+    /** How long a single member needs to start, or 0 until it has been measured. */
     private static long measuredStartupNanos;
+
+    /** The member that others join. */
+    @RegisterExtension
+    static final SharedCluster FIRST = new SharedCluster(FirstStartIT::startWithShortLog);
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -46,7 +55,7 @@ class FirstStartIT {
     @Test
     void singleMemberKilledAtAnyMoment_nextStartServes() {
         long wholeNanos = startupNanos();
-        int moments = TestSize.of(2, 40);
+        int moments = TestSize.of(1, 40);
         for (int i = 0; i < moments; i++) {
             ServerProcess member = servers.launch(servers.configure(ServerUnderTest.underTest()));
             killAfter(member, wholeNanos * (2 * i + 1) / (2 * moments));
@@ -55,16 +64,20 @@ class FirstStartIT {
         }
     }
 
+    static List<String> failpoints() {
+        return TestSize.of(
+                List.of("wal-after-create-rename-before-dirsync", "backend-after-revisions"),
+                List.of(
+                        "wal-before-create-rename",
+                        "wal-after-create-rename-before-dirsync",
+                        "wal-after-write-again-before-sync",
+                        "backend-before-flush",
+                        "backend-after-revisions",
+                        "backend-after-flush"));
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "wal-before-create-rename",
-                "wal-after-create-rename-before-dirsync",
-                "wal-after-write-again-before-sync",
-                "backend-before-flush",
-                "backend-after-revisions",
-                "backend-after-flush"
-            })
+    @MethodSource("failpoints")
     void singleMemberKilledAtFailpoint_nextStartServes(String failpoint) {
         ServerConfig config = servers.configure(ServerUnderTest.underTest());
         ServerProcess dying =
@@ -75,12 +88,13 @@ class FirstStartIT {
 
     @Test
     void initialMemberKilledAtAnyMoment_clusterBootstraps() {
-        long wholeNanos = startupNanos() * 2; // three at once take longer
+        long wholeNanos = startupNanos() * 2; // several at once take longer
+        int size = TestSize.of(2, 3);
         int moments = TestSize.of(1, 10);
         for (int i = 0; i < moments; i++) {
-            var configs = servers.configureCluster(ServerUnderTest.ACTD, 3);
+            var configs = servers.configureCluster(ServerUnderTest.ACTD, size);
             var cluster = new Members<>(configs.stream().map(servers::launch).toList());
-            ServerProcess killed = cluster.member(i % 3);
+            ServerProcess killed = cluster.member(i % size);
             killAfter(killed, wholeNanos * (2 * i + 1) / (2 * moments));
             killed.relaunch();
             cluster.members().forEach(ServerProcess::awaitReady);
@@ -91,10 +105,10 @@ class FirstStartIT {
 
     /** The joining member always receives a snapshot, because the first member's log is compacted. */
     @Test
+    @Order(1)
     void joiningMemberKilledAtAnyMoment_joinsAndVotes() {
         long wholeNanos = startupNanos();
-        String[] shortLog = {"--snapshot-count=5", "--snapshot-catchup-entries=5"};
-        ServerProcess first = servers.start(shortLog);
+        ServerProcess first = FIRST.members().member(0);
         for (int i = 0; i < 50; i++) first.put("key" + i, "value");
         int moments = TestSize.of(1, 10);
         for (int i = 0; i < moments; i++) {
@@ -114,8 +128,9 @@ class FirstStartIT {
     }
 
     @Test
+    @Order(2)
     void peerDoesNotRespond_joiningMemberSaysWhyAndKeepsTrying() {
-        ServerProcess first = servers.start();
+        ServerProcess first = FIRST.members().member(0);
         ServerConfig config = servers.configure(ServerUnderTest.underTest());
         addLearner(first, config.peerUrl());
         first.pause();
@@ -124,16 +139,19 @@ class FirstStartIT {
         joining.log().await(first.config().peerUrl() + ": connected, but no response;", Await.TIMEOUT);
         first.resume();
         joining.awaitReady();
+        FIRST.discard();
+    }
+
+    private static Members<ServerProcess> startWithShortLog(Servers owner) {
+        long startNanos = System.nanoTime();
+        var member = owner.start("--snapshot-count=5", "--snapshot-catchup-entries=5");
+        measuredStartupNanos = System.nanoTime() - startNanos;
+        return new Members<>(List.of(member));
     }
 
     /** Only spreads the kills over the startup, so an inexact value makes no test fail. */
-    private long startupNanos() {
-        if (measuredStartupNanos == 0) {
-            long startNanos = System.nanoTime();
-            servers.start();
-            measuredStartupNanos = System.nanoTime() - startNanos;
-            servers.closeAll();
-        }
+    private static long startupNanos() {
+        if (measuredStartupNanos == 0) FIRST.members();
         return measuredStartupNanos;
     }
 

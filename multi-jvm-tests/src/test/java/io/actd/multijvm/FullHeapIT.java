@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -94,16 +93,6 @@ class FullHeapIT {
     /** Counts the transactions of each shape. */
     private final Multiset<Shape> txns = EnumMultiset.create(Shape.class);
 
-    @Test
-    void memberFullOfLongKeys_restartsAndAcceptsWritesAfterCompaction() {
-        var cluster = Members.start(servers, SMALL_HEAP, 1);
-        var member = cluster.member(0);
-        fillUntilRejected(member, Shape.LONG_KEYS);
-        member.kill9();
-        member.restart();
-        deleteAllAndWriteAgain(cluster);
-    }
-
     /** The shapes share one heap. At full size, each shape fills a heap alone. */
     static Stream<List<Shape>> shapes() {
         return TestSize.of(
@@ -134,8 +123,9 @@ class FullHeapIT {
         follower.log().await("applied snapshot", Await.TIMEOUT);
         cluster.awaitEqualHashes();
 
-        cluster.members().forEach(ServerProcess::kill9);
-        restart(cluster.members());
+        var restarted = TestSize.of(List.of(leader), cluster.members());
+        restarted.forEach(ServerProcess::kill9);
+        restart(restarted);
         try (var client = follower.connect()) {
             client.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
         }

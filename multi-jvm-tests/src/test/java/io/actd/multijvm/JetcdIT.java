@@ -10,6 +10,7 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Etcd;
+import io.actd.testkit.TestSize;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
@@ -266,7 +267,8 @@ class JetcdIT {
         try (Watch.Watcher watcher =
                 client.getWatchClient().watch(bytes("w"), options, response -> seen.addAll(response.getEvents()))) {
             List<String> written = new ArrayList<>();
-            for (int round = 0; round < 3; round++) {
+            int rounds = TestSize.of(1, 3);
+            for (int round = 0; round < rounds; round++) {
                 for (int i = 0; i < 20; i++) {
                     written.add("v" + round + "." + i);
                     put("w" + i, "v" + round + "." + i);
@@ -284,7 +286,7 @@ class JetcdIT {
             Await.until("delete event", () -> seen.size() == written.size() + 1);
             WatchEvent last = seen.get(seen.size() - 1);
             assertEquals(WatchEvent.EventType.DELETE, last.getEventType());
-            assertEquals("v2.0", text(last.getPrevKV().getValue()));
+            assertEquals("v" + (rounds - 1) + ".0", text(last.getPrevKV().getValue()));
         }
     }
 
@@ -346,19 +348,25 @@ class JetcdIT {
 
     // spec L-2, L-5, L-10
     @Test
-    void keepAlivesStop_leaseExpires() {
-        long lease = get(client.getLeaseClient().grant(10)).getID();
-        get(client.getKVClient()
-                .put(
-                        bytes("e"),
-                        bytes("v"),
-                        PutOption.builder().withLeaseId(lease).build()));
+    void twoLeases_onlyTheOneWithoutKeepAlivesExpires() {
+        long kept = get(client.getLeaseClient().grant(15)).getID();
+        PutOption leased = PutOption.builder().withLeaseId(kept).build();
+        get(client.getKVClient().put(bytes("e"), bytes("v"), leased));
         List<LeaseKeepAliveResponse> renewals = new CopyOnWriteArrayList<>();
-        try (CloseableClient keepAlive = client.getLeaseClient().keepAlive(lease, Observers.observer(renewals::add))) {
-            Await.until("six renewals, longer than the lease", () -> renewals.size() >= 6);
+        try (CloseableClient keepAlive = client.getLeaseClient().keepAlive(kept, Observers.observer(renewals::add))) {
+            long expiring = get(client.getLeaseClient().grant(2)).getID();
+            Await.until("expiry", () -> timeToLive(expiring) == -1);
+            int wanted = TestSize.of(2, 6); // six take longer than the lease
+            Await.until(wanted + " renewals", () -> renewals.size() >= wanted);
+            assertEquals(15, renewals.getLast().getTTL());
             assertEquals(1, range("e", GetOption.builder()).getCount());
         }
-        Await.until("expiry", () -> range("e", GetOption.builder()).getCount() == 0);
+        get(client.getLeaseClient().revoke(kept)); // its expiry would add a revision during another test
+    }
+
+    private long timeToLive(long lease) {
+        return get(client.getLeaseClient().timeToLive(lease, LeaseOption.DEFAULT))
+                .getTTL();
     }
 
     // spec MT-9, MT-15, M-1, M-2, CT-20

@@ -8,6 +8,7 @@ import io.actd.multijvm.cluster.LargeRequests;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
+import io.actd.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,19 +30,31 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class LargeRequestsIT {
     private static final String HEAP = "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2 -XX:TieredStopAtLevel=1";
 
+    /** The small size leaves floods of simple calls to MemoryConformanceTest, which has one for each operation. */
+    private static final List<String> SIMPLE_FLOODS = List.of(
+            "gets",
+            "gets of long keys",
+            "puts that keep values",
+            "roles with long names",
+            "unread ranges",
+            "watches of long keys");
+
     @RegisterExtension
     final Servers servers = new Servers();
 
     private final Random random = new Random(Long.getLong("faults.seed", 1));
 
     @Test
-    void largeRequestsOnSmallHeaps_noMemberCrashesAndAllRestart() {
+    void largeRequestsOnSmallHeaps_noMemberCrashesOrFailsToRestart() {
         var cluster = Members.start(servers, Map.of("ACTD_JAVA_OPTS", HEAP), 3);
         for (int round = 0; round < Integer.getInteger("faults.scale", 1); round++) {
             fillWhileAFollowerIsDown(cluster);
-            try (var client = cluster.member(random.nextInt(3)).connect()) {
+            var asked = cluster.member(random.nextInt(3));
+            var restarted = TestSize.of(List.of(asked), cluster.members());
+            try (var client = asked.connect()) {
                 var requests = new LargeRequests(client, random);
                 var kinds = new ArrayList<>(requests.kinds().keySet());
+                kinds.removeAll(TestSize.of(SIMPLE_FLOODS, List.<String>of()));
                 Collections.shuffle(kinds, random);
                 sendFromThreeClients(cluster, new ConcurrentLinkedQueue<>(kinds));
                 cluster.awaitEqualHashes();
@@ -52,11 +65,11 @@ class LargeRequestsIT {
                     assertTrue(requests.deleteValues() > LargeRequests.VALUES * 1_400_000L);
                     assertAllAlive(cluster, "the delete");
                     // Killed at once, so that the members are likely to replay the delete.
-                    cluster.members().forEach(ServerProcess::kill9);
+                    restarted.forEach(ServerProcess::kill9);
                 }
             }
-            cluster.members().forEach(ServerProcess::relaunch);
-            cluster.members().forEach(ServerProcess::awaitReady);
+            restarted.forEach(ServerProcess::relaunch);
+            restarted.forEach(ServerProcess::awaitReady);
             try (var client = cluster.leader().connect()) {
                 long revision = Await.retry("a put", () -> client.put("after", "restart"))
                         .getHeader()

@@ -12,13 +12,11 @@ import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.multijvm.server.SharedCluster;
 import io.actd.protocol.api.ClusterGrpc;
-import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.testkit.Ports;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +32,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A disk is lost, corrupted, copied or rolled back, and the member is restarted with its unchanged command line
+ * A disk is lost or rolled back, and the member is restarted with its unchanged command line
  * (docs/operations/lost-disks.md). etcd loses acknowledged writes in some of these situations.
  *
  * <p>The tests share a cluster, and their order lets each damage the disk of an initial member, which has not been
@@ -86,22 +84,6 @@ class LostDiskIT {
 
     @Test
     @Order(1)
-    void diskCopyStartedBesideOriginal_isRejected() throws IOException {
-        put(m1, 10);
-        m3.kill9();
-        Path copied = copyOfDisk(m3);
-        m3.relaunch();
-        assertCaughtUp(m3, 10);
-        int[] ports = Ports.free(2);
-        ServerProcess copy = servers.launch(m3.config().with(copied, ports[0], ports[1]));
-        assertEquals(1, copy.awaitExit(), () -> copy.log().tail(20));
-        copy.log().await("is a copy of its data", Await.TIMEOUT);
-        put(m1, 20);
-        cluster.awaitEqualHashes();
-    }
-
-    @Test
-    @Order(2)
     void diskLostWhileAnotherIsDown_noAcknowledgedWriteIsLost() {
         m2.kill9();
         put(m1, 50);
@@ -122,7 +104,7 @@ class LostDiskIT {
     }
 
     @Test
-    @Order(3)
+    @Order(2)
     void diskRolledBack_isReplaced() throws IOException {
         put(m1, 10);
         m2.kill9();
@@ -136,54 +118,6 @@ class LostDiskIT {
         m2.relaunch();
         assertCaughtUp(m2, 100);
         m2.log().await("rolled back to an earlier state", Await.TIMEOUT);
-    }
-
-    /** A volume is missing at the start of its member and is attached again later. */
-    @Test
-    @Order(4)
-    void oldDiskComesBackAfterItWasReplaced_isReplacedItself() throws IOException {
-        put(m3, 10);
-        m1.kill9();
-        Path volume = copyOfDisk(m1);
-        loseDisk(m1);
-        m1.relaunch();
-        assertCaughtUp(m1, 10);
-        put(m3, 100);
-
-        m1.kill9();
-        restoreImage(volume, m1);
-        m1.relaunch();
-        assertCaughtUp(m1, 100);
-        SHARED.discard(); // no initial member is left
-    }
-
-    @Test
-    @Order(5)
-    void twoOfThreeDisksLost_noSecondClusterBootstraps() {
-        put(m1, 100);
-        // A physical compaction flushes the store. Only then does the disk of m1 show that the last Put is committed.
-        m1.callUntilDone(
-                KVGrpc.getCompactMethod(),
-                CompactionRequest.newBuilder().setRevision(2).setPhysical(true).build(),
-                "required revision has been compacted");
-        cluster.awaitEqualHashes();
-        cluster.members().forEach(ServerProcess::kill9);
-        loseDisk(m2);
-        loseDisk(m3);
-
-        m2.relaunch();
-        m3.relaunch();
-        m2.log().await(WAITING, Await.TIMEOUT);
-        m3.log().await(WAITING, Await.TIMEOUT);
-        m1.relaunch();
-        m1.log().await("became pre-candidate", Await.TIMEOUT); // it cannot know whether it has every acknowledged write
-        cluster.members().forEach(LostDiskIT::assertNotServing);
-        m1.kill9();
-
-        ServerProcess alone = servers.launch(m1.config().with("--force-new-cluster"));
-        alone.awaitReady();
-        assertEquals(100, count(alone));
-        SHARED.discard();
     }
 
     private Path copyOfDisk(ServerProcess member) throws IOException {

@@ -28,6 +28,8 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every step of {@code docs/operations/migration.md}, with the etcd version whose API actd serves. */
 @Tag("slow")
@@ -128,20 +130,16 @@ class MigrationIT {
                 .toList();
     }
 
-    @Test
-    void etcdCluster_migratesToActdAndBack() throws Exception {
-        migrateAndReturn(3, TestSize.of(10_000, 100_000));
+    static List<Integer> clusterSizes() {
+        return TestSize.of(List.of(2), List.of(1, 3));
     }
 
-    @Test
-    void singleEtcdMember_migratesToActdAndBack() throws Exception {
-        migrateAndReturn(1, 2_000);
-    }
-
-    private void migrateAndReturn(int size, int keys) throws Exception {
+    @ParameterizedTest
+    @MethodSource("clusterSizes")
+    void etcdCluster_migratesToActdAndBack(int size) throws Exception {
         var etcd = servers.configureCluster(ServerUnderTest.ETCD, size);
         var members = Members.start(servers, etcd).members();
-        fill(members.getFirst(), keys);
+        fill(members.getFirst(), TestSize.of(2_000, 100_000));
         Members.awaitEqualHashes(members);
         var before = Contents.of(members.getFirst());
         members.forEach(ServerProcess::terminate);
@@ -188,12 +186,12 @@ class MigrationIT {
     @Test
     void snapshots_areRestoredByEither() throws Exception {
         var first = servers.start(ServerUnderTest.ETCD);
-        fill(first, 5_000);
+        fill(first, TestSize.of(2_000, 5_000));
         var before = Contents.of(first);
 
         // Only one member starts from the snapshot. Its peers get all data from it.
-        var actd = servers.configureCluster(ServerUnderTest.ACTD, 3);
-        var keepingRevisions = new ArrayList<>(restore(snapshot(first), actd.get(1)));
+        var actd = servers.configureCluster(ServerUnderTest.ACTD, TestSize.of(1, 3));
+        var keepingRevisions = new ArrayList<>(restore(snapshot(first), actd.getLast()));
         keepingRevisions.add("--bump-revision=0");
         actdutl(keepingRevisions.toArray());
         var members = Members.start(servers, actd).members();

@@ -76,22 +76,15 @@ class PreviousFilesIT {
     }
 
     @Test
-    void dataDirectory_isOpened() {
-        assertHasEverything(killed.as(ServerUnderTest.ACTD));
-    }
-
-    @Test
     void snapshot_isRestored() {
         assertHasEverything(restore("snapshot", snapshot));
     }
 
     @Test
-    void continuousBackup_isRestoredAndContinuedByTheToolsOfBothReleases() {
-        run(ACTDCTL, "backup", "verify", backup.toString());
-        assertHasEverything(restore("backup", backup));
-
+    void dataDirectoryAndBackup_areContinuedAndRestored() {
         try (var member = SERVERS.launch(killed.as(ServerUnderTest.ACTD)).awaitReady();
                 var client = member.connect()) {
+            assertHasEverything(client);
             for (var tool : List.of(previousActdctl(), ACTDCTL)) {
                 try (var saving = runBackup(tool, member)) {
                     client.put("deleted", tool);
@@ -124,16 +117,20 @@ class PreviousFilesIT {
     private static void assertHasEverything(ServerConfig config) {
         try (var member = SERVERS.launch(config).awaitReady();
                 var client = member.connect()) {
-            assertEquals(firstRevision, putOnce(client));
-            assertEquals(keyValues, client.all(0).getKvsList());
-            assertEquals(
-                    3600,
-                    client.keepAliveOnce(client.get("once").getKvs(0).getLease())
-                            .getTTL());
-            var error = assertThrows(StatusRuntimeException.class, () -> client.put("limited/other", "v"))
-                    .toString();
-            assertTrue(error.contains("is limited to 1 key"), error);
+            assertHasEverything(client);
         }
+    }
+
+    private static void assertHasEverything(EtcdClient client) {
+        assertEquals(firstRevision, putOnce(client));
+        assertEquals(keyValues, client.all(0).getKvsList());
+        assertEquals(
+                3600,
+                client.keepAliveOnce(client.get("once").getKvs(0).getLease())
+                        .getTTL());
+        var error = assertThrows(StatusRuntimeException.class, () -> client.put("limited/other", "v"))
+                .toString();
+        assertTrue(error.contains("is limited to 1 key"), error);
     }
 
     /** Returns the revision of a put with a TTL and a request ID. */

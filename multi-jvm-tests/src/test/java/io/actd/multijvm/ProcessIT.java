@@ -24,20 +24,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The exit codes, log lines and signals that scripts and supervisors rely on (operations.md §1, §5, §9). */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class ProcessIT {
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(owner -> new Members<>(List.of(owner.start())));
+    static final SharedCluster SHARED = new SharedCluster(ProcessIT::startWithoutConsole);
 
     @RegisterExtension
     final Servers servers = new Servers();
+
+    private static Members<ServerProcess> startWithoutConsole(Servers owner) {
+        boolean hasConsole = ServerUnderTest.underTest() == ServerUnderTest.ACTD;
+        return new Members<>(List.of(hasConsole ? owner.start("--enable-console=false") : owner.start()));
+    }
 
     // spec OP-30, OP-31, OP-89, MD-7: scripts wait for this line; from then on the member accepts connections
     @Test
@@ -52,7 +61,7 @@ class ProcessIT {
     @Test
     void disabledConsole_isNeitherServedNorLogged() {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no console");
-        ServerProcess server = servers.start("--enable-console=false");
+        ServerProcess server = SHARED.members().member(0);
 
         var page = ExternalCommand.run(List.of("curl", "-sS", server.config().clientUrl() + "/ui/"), Map.of(), "");
 
@@ -115,10 +124,12 @@ class ProcessIT {
 
     // spec OP-62
     @Test
+    @Order(Integer.MAX_VALUE)
     void sigint_exitsWith130() {
-        ServerProcess server = servers.start();
+        ServerProcess server = SHARED.members().member(0);
         server.signal("INT");
         assertEquals(130, server.awaitExit());
+        SHARED.discard();
     }
 
     private static void assertLogIsJsonWithoutErrors(ServerProcess server) throws Exception {

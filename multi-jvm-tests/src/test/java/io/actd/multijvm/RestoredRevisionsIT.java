@@ -19,11 +19,13 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.UndoRequest;
+import io.actd.testkit.TestSize;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,14 +38,27 @@ class RestoredRevisionsIT {
     private static final long SAVED = 3;
 
     @RegisterExtension
+    static final Servers SHARED = new Servers();
+
+    private static Path original;
+
+    @RegisterExtension
     final Servers servers = new Servers();
+
+    @BeforeAll
+    static void saveFirstSnapshot() {
+        try (var member = SHARED.start()) {
+            put(member, "old");
+            assertEquals(SAVED, put(member, "saved"));
+            original = snapshot(member);
+        }
+    }
 
     @Test
     void membersRestoredOneByOne_jumpAlikeAndKeepTheHistory() {
-        var snapshot = firstSnapshot();
         var configs = servers.configureCluster(ServerUnderTest.ACTD, 3);
-        restore(snapshot, configs.get(0));
-        restore(snapshot, configs.get(1)); // the third gets the store from the leader
+        restore(original, configs.get(0));
+        restore(original, configs.get(1)); // the third gets the store from the leader
         var cluster = Members.start(servers, configs);
         long jump = put(cluster.member(0), "new") - 1;
         cluster.awaitEqualHashes();
@@ -74,17 +89,17 @@ class RestoredRevisionsIT {
 
     @Test
     void repeatedRecoveries_useNoRevisionTwice() {
-        var original = firstSnapshot();
         var member = restored(original);
         put(member, "saved again");
         var later = snapshot(member);
-        for (var source : List.of(later, later, original)) {
+        for (var source : TestSize.of(List.of(later, original), List.of(later, later, original))) {
             long seen = put(member, "lost");
             member.kill9();
             member = restored(source);
             assertSkipped(member, seen);
         }
 
+        // spec OP-52, track record M6
         long seen = put(member, "kept") + 1; // a peer may have acknowledged one more
         member.terminate();
         member = servers.launch(member.config().with("--force-new-cluster")).awaitReady();
@@ -150,16 +165,8 @@ class RestoredRevisionsIT {
         return member.put("k", value).getHeader().getRevision();
     }
 
-    private Path firstSnapshot() {
-        try (var member = servers.start()) {
-            put(member, "old");
-            assertEquals(SAVED, put(member, "saved"));
-            return snapshot(member);
-        }
-    }
-
-    private Path snapshot(ServerProcess member) {
-        var file = servers.newDirectory().resolve("snapshot.db");
+    private static Path snapshot(ServerProcess member) {
+        var file = SHARED.newDirectory().resolve("snapshot.db");
         run("../bin/actdctl", "--endpoints=" + member.endpoint(), "snapshot", "save", file.toString());
         return file;
     }

@@ -1,8 +1,9 @@
 package io.actd.multijvm;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
@@ -16,20 +17,31 @@ import io.actd.multijvm.server.Servers;
 import io.actd.multijvm.server.SharedCluster;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,15 +49,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the startup of members: where they listen, and which ports are open before they are ready (operations.md §5,
- * §7).
+ * §7). A member that restarts without a quorum serves the status, and stays unusable for etcd's clients (spec MD-7,
+ * ADR 21).
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class StartIT {
     private static final String HEALTHY = "{\"health\":\"true\",\"reason\":\"\"}200";
-    private static final String LISTEN_CLIENT_URLS = "--listen-client-urls=";
+    private static final String ACTDCTL = "../bin/actdctl";
 
     @RegisterExtension
-    static final SharedCluster SEVERAL_URLS = new SharedCluster(StartIT::startWithSeveralUrls);
+    static final SharedCluster SINGLE = new SharedCluster(owner -> new Members<>(List.of(owner.start())));
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -59,22 +73,64 @@ class StartIT {
 
     // spec OP-30: a member that waits for a majority shows its metrics and health, but serves no clients yet
     @Test
-    void withoutQuorum_servesMetricsAndHealthButNotClients() {
-        int metrics = Ports.free(1)[0];
-        var url = "http://127.0.0.1:" + metrics;
-        ServerConfig first = servers.configure(ServerUnderTest.underTest());
-        ServerConfig second = servers.configure(ServerUnderTest.underTest());
-        var cluster = "m1=" + first.peerUrl() + ",m2=" + second.peerUrl();
-        var management = "http://127.0.0.1:" + Ports.free(1)[0];
-        ServerProcess waiting = servers.launch(first.in(cluster, "m1", "--listen-metrics-urls", url));
+    @Order(1)
+    void twoMembersStartAndStop_serveClientsOnlyWithAQuorum(@TempDir Path temporary) throws Exception {
+        var url = "http://127.0.0.1:" + Ports.free();
+        var management = "http://127.0.0.1:" + Ports.free();
+        var otherClientUrl = "http://127.0.0.1:" + Ports.free();
+        var otherPeerUrl = "http://localhost:" + Ports.free();
+        var options = Map.of("ACTD_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary);
+        ServerConfig first = servers.configure(ServerUnderTest.ACTD).withEnvironment(options);
+        ServerConfig second = servers.configure(ServerUnderTest.ACTD).withEnvironment(options);
+        var cluster = "m1=" + first.peerUrl() + ",m2=" + otherPeerUrl;
+
+        ServerProcess m1 = servers.launch(first.in(cluster, "m1", "--listen-metrics-urls", url));
         var why = "{\"health\":\"false\",\"reason\":\"waiting for other members:"
                 + " bootstrapping needs all initial members: m2=";
         awaitResponse("says for whom it waits", () -> status(url + "/health").startsWith(why));
-        var initialMembers = List.of(waiting, servers.launch(second.in(cluster, "m2")));
-        initialMembers.forEach(ServerProcess::awaitReady);
-        initialMembers.forEach(ServerProcess::kill9);
-        ServerProcess alone = servers.launch(
-                first.in(cluster, "m1", "--listen-metrics-urls", url, "--listen-management-urls", management));
+        // operations.md §2.1: the URLs to listen on are lists. Only the second peer URL is advertised.
+        ServerProcess m2 = servers.launch(second.in(
+                cluster,
+                "m2",
+                "--backend=rocksdb",
+                "--listen-peer-urls=" + second.peerUrl() + "," + otherPeerUrl.replace("localhost", "127.0.0.1"),
+                "--initial-advertise-peer-urls=" + otherPeerUrl,
+                "--listen-client-urls=" + second.clientUrl() + "," + otherClientUrl));
+        var members = List.of(m1, m2);
+        members.forEach(ServerProcess::awaitReady);
+        try (var client = EtcdClient.connect(otherClientUrl)) {
+            Await.retry("a put at the second URL", () -> client.put("kept", "v"));
+        }
+
+        for (var member : members) member.signal("TERM"); // spec OP-62
+        for (var member : members) assertEquals(0, member.awaitExit());
+        // spec OP-32: a member that has a WAL ignores the flags for a new cluster
+        m1.relaunch(first.in(
+                "m1=" + first.peerUrl() + ",other=http://127.0.0.1:" + Ports.free(),
+                "m1",
+                "--initial-cluster-token=another",
+                "--listen-metrics-urls=" + url,
+                "--listen-management-urls=" + management));
+        assertWaitsForQuorum(m1, url, management);
+        assertClientsUseOtherEndpoint(m1, SINGLE.members().member(0));
+
+        m2.relaunch();
+        members.forEach(ServerProcess::awaitReady);
+        assertReady(m1, url, management);
+        for (var member : members) assertEquals("v", member.get("kept"));
+        Members.awaitEqualHashes(members);
+
+        m2.kill9();
+        assertAliveButNotReady(url, management);
+
+        // A member needs no temporary files with either engine, so their directory may be read-only.
+        m1.kill9();
+        try (var left = Files.list(temporary)) {
+            assertEquals(List.of(), left.toList());
+        }
+    }
+
+    private static void assertWaitsForQuorum(ServerProcess alone, String url, String management) {
         awaitResponse("metrics", () -> fetch(url + "/metrics").out().contains("\netcd_server_has_leader 0\n"));
         awaitResponse("management", () -> status(management + "/alive").equals("OK200"));
         assertTrue(status(management + "/ready").endsWith("500"));
@@ -83,22 +139,57 @@ class StartIT {
         awaitResponse("says why", () -> status(url + "/health").startsWith(unhealthy));
         assertEquals("ok\n200", status(url + "/livez"));
         assertTrue(status(url + "/version").endsWith("404"));
-        alone.log().await("the client ports serve only", Await.TIMEOUT); // the status, see WithoutQuorumIT
-        assertNotEquals(0, fetch(first.clientUrl() + "/version").exitCode());
+        alone.log().await("the client ports serve only", Await.TIMEOUT);
+        assertNotEquals(0, fetch(alone.config().clientUrl() + "/version").exitCode());
+    }
 
-        ServerProcess joined = servers.launch(second.in(cluster, "m2"));
-        alone.awaitReady();
-        joined.awaitReady();
+    /** To a client, a member of another cluster looks like the majority from which this member is partitioned. */
+    private static void assertClientsUseOtherEndpoint(ServerProcess alone, ServerProcess healthy) throws Exception {
+        var etcdctl = Etcd.binary("etcdctl");
+        var endpoints = alone.endpoint() + "," + healthy.endpoint();
+
+        for (int i = 0; i < TestSize.of(6, 20); i++) {
+            assertEquals("OK\n", run(etcdctl, endpoints, "put k v").all());
+        }
+        assertEquals("OK\n", run(ACTDCTL, endpoints, "put k v").all());
+        assertPrints("Healthy: default leads", run(ACTDCTL, endpoints, "cluster status"));
+        var key = ByteSequence.from("k", UTF_8);
+        for (var policy : List.of("round_robin", "pick_first")) {
+            try (var jetcd = Client.builder()
+                    .endpoints("http://" + alone.endpoint(), "http://" + healthy.endpoint())
+                    .loadBalancerPolicy(policy)
+                    .retryMaxAttempts(0)
+                    .build()) {
+                for (int i = 0; i < TestSize.of(6, 20); i++) {
+                    jetcd.getKVClient().put(key, key).get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                }
+            }
+        }
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            for (var path : List.of("/", "/version", "/health", "/v3/kv/range", "/ui/../version")) {
+                var request = HttpRequest.newBuilder(URI.create("http://" + alone.endpoint() + path))
+                        .build();
+                assertThrows(IOException.class, () -> http.send(request, HttpResponse.BodyHandlers.discarding()), path);
+            }
+        }
+
+        assertPrints("No quorum: 1 of 2", run(ACTDCTL, alone.endpoint(), "cluster status"));
+        assertPrints("actdctl doctor", run(ACTDCTL, alone.endpoint(), "get k --consistency=s"));
+    }
+
+    private static void assertReady(ServerProcess member, String url, String management) {
         awaitResponse("ready", () -> status(url + "/readyz").equals("ok\n200"));
         awaitResponse("ready", () -> status(management + "/ready").equals("OK200"));
-        var self = "\"selfNode\":\"pekko://actd@127.0.0.1:" + first.peerPort() + "\"";
+        var self = "\"selfNode\":\"pekko://actd@127.0.0.1:" + member.config().peerPort() + "\"";
         awaitResponse(
                 "Pekko Cluster",
                 () -> fetch(management + "/cluster/members").out().contains(self));
         awaitResponse("healthy", () -> status(url + "/health").equals(HEALTHY));
+    }
 
-        // After losing its majority again the member is alive, but not ready (spec OP-73, OP-74).
-        joined.kill9();
+    // spec OP-73, OP-74: the member has lost its majority while it ran
+    private static void assertAliveButNotReady(String url, String management) {
         awaitResponse("no leader", () -> status(url + "/health").endsWith("503"));
         assertEquals("ok\n200", status(url + "/livez"));
         assertEquals("OK200", status(management + "/alive"));
@@ -108,25 +199,6 @@ class StartIT {
         assertTrue(ready.contains("[-]linearizable_read failed: "), ready);
         assertTrue(ready.endsWith("503"), ready);
         assertEquals("ok\n200", status(url + "/readyz/serializable_read"));
-
-        ServerProcess again = servers.launch(second.in(cluster, "m2")); // another process on the same directory
-        awaitResponse("ready again", () -> status(url + "/readyz").equals("ok\n200"));
-        awaitResponse("healthy", () -> status(url + "/health").equals(HEALTHY));
-        Members.awaitEqualHashes(List.of(alone, again));
-    }
-
-    /** A member needs no temporary files, so their directory may be read-only. */
-    @ParameterizedTest
-    @ValueSource(strings = {"auto", "rocksdb"})
-    void killed_leavesNothingBehindAmongTheTemporaryFiles(String backend, @TempDir Path temporary) throws IOException {
-        var options = Map.of("ACTD_JAVA_OPTS", "-Djava.io.tmpdir=" + temporary);
-        var member = servers.launch(servers.configure(ServerUnderTest.underTest(), "--backend=" + backend)
-                .withEnvironment(options));
-        member.awaitReady();
-        member.kill9();
-        try (var left = Files.list(temporary)) {
-            assertEquals(List.of(), left.toList());
-        }
     }
 
     /** Runs a script in {@code dir}. {@code $word} is "données", whatever the locale of this JVM. */
@@ -163,8 +235,9 @@ class StartIT {
 
     // spec OP-35: the only member died before the voter added to it was started. Neither can start without the other.
     @Test
+    @Order(2)
     void addedVoter_joinsMemberThatLacksQuorum() {
-        ServerProcess first = servers.start();
+        ServerProcess first = SINGLE.members().member(0);
         ServerConfig added = servers.configure(ServerUnderTest.underTest());
         var cluster = first.name() + "=" + first.config().peerUrl() + ",second=" + added.peerUrl();
         first.put("k", "v");
@@ -180,99 +253,7 @@ class StartIT {
         second.awaitReady();
         assertEquals("v", second.get("k"));
         Members.awaitEqualHashes(List.of(first, second));
-    }
-
-    /** Each member listens on two client URLs and on two peer URLs, and advertises only its second peer URL. */
-    private static Members<ServerProcess> startWithSeveralUrls(Servers owner) {
-        List<ServerConfig> configs = new ArrayList<>();
-        for (int i = 1; i <= 3; i++) {
-            var config = owner.configure(ServerUnderTest.underTest()).in("", "m" + i);
-            configs.add(config.at(
-                    new ServerConfig.Address("127.0.0.1", config.clientPort(), config.peerPort(), Ports.free())));
-        }
-        var cluster = configs.stream()
-                .map(config -> config.name() + "=" + advertisedPeerUrl(config))
-                .collect(Collectors.joining(","));
-        return Members.start(
-                owner,
-                configs.stream()
-                        .map(config -> config.in(
-                                cluster,
-                                config.name(),
-                                "--listen-peer-urls=http://127.0.0.1:" + config.peerPort() + "," + config.peerUrl(),
-                                "--initial-advertise-peer-urls=" + advertisedPeerUrl(config),
-                                LISTEN_CLIENT_URLS + config.clientUrl() + ",http://127.0.0.1:" + Ports.free()))
-                        .toList());
-    }
-
-    private static String advertisedPeerUrl(ServerConfig config) {
-        return "http://localhost:" + config.address().advertisedPeerPort();
-    }
-
-    // operations.md §2.1: listen-peer-urls is a list
-    @Test
-    void severalPeerUrls_allLeadToTheMember() {
-        Members<ServerProcess> cluster = SEVERAL_URLS.members();
-        cluster.member(0).put("replicated", "v");
-        for (var member : cluster.members()) assertEquals("v", member.get("replicated"));
-        cluster.awaitEqualHashes();
-    }
-
-    // operations.md §2.1: listen-client-urls is a list
-    @Test
-    void severalClientUrls_allServe() {
-        var flag = SEVERAL_URLS.members().member(0).config().extraFlags().getLast();
-        for (String url : flag.substring(LISTEN_CLIENT_URLS.length()).split(",", -1)) {
-            try (EtcdClient client = EtcdClient.connect(url)) {
-                Await.retry("a put at " + url, () -> client.put("url", url));
-                var read = Await.retry("a read at " + url, () -> client.get("url"));
-                assertEquals(url, read.getKvs(0).getValue().toStringUtf8());
-            }
-        }
-    }
-
-    // spec OP-32: a member that has a WAL does not bootstrap a new cluster
-    @Test
-    void existingDataDir_ignoresInitialClusterFlags() {
-        ServerProcess first = servers.start();
-        first.put("k", "v");
-        assertEquals(ServerUnderTest.underTest().terminatedStatus(), first.terminate());
-        var elsewhere = servers.configure(ServerUnderTest.underTest());
-        ServerProcess again = servers.launch(first.config()
-                .in(
-                        "a=" + first.config().peerUrl() + ",b=" + elsewhere.peerUrl(),
-                        "a",
-                        "--initial-cluster-token=another"));
-        again.awaitReady();
-        assertEquals("v", again.get("k"));
-        assertEquals(again.id(), again.awaitStatus().getLeader());
-    }
-
-    // spec OP-33: a name belongs to one member, so two processes with the same name cannot bootstrap a cluster
-    @Test
-    void duplicateMemberName_failsToStart() {
-        ServerConfig one = servers.configure(ServerUnderTest.underTest());
-        ServerConfig two = servers.configure(ServerUnderTest.underTest());
-        var cluster = "m=" + one.peerUrl() + ",m=" + two.peerUrl();
-        ServerProcess rejected = servers.launch(one.in(cluster, "m"));
-        assertEquals(1, rejected.awaitExit());
-        rejected.log().await("missing from --initial-advertise-peer-urls", Await.TIMEOUT);
-        assertFalse(Files.exists(one.walDir()));
-    }
-
-    // spec OP-62
-    @Test
-    void allMembersStoppedTogether_restartWithData() {
-        Members<ServerProcess> cluster = SEVERAL_URLS.members();
-        cluster.member(0).put("k", "v");
-        for (var member : cluster.members()) member.signal("TERM");
-        for (var member : cluster.members()) {
-            assertEquals(ServerUnderTest.underTest().terminatedStatus(), member.awaitExit());
-        }
-        for (var member : cluster.members()) member.relaunch();
-        for (var member : cluster.members()) member.awaitReady();
-        assertEquals("v", cluster.member(2).get("k"));
-        cluster.awaitEqualHashes();
+        SINGLE.discard();
     }
 
     /** Polls slowly, because each request starts a process. */
@@ -288,5 +269,15 @@ class StartIT {
     private static String status(String url) {
         return ExternalCommand.run(List.of("curl", "-sS", "-w", "%{http_code}", url), Map.of(), "")
                 .out();
+    }
+
+    private static ExternalCommand.Result run(String tool, String endpoints, String command) {
+        var line = new ArrayList<>(List.of(tool, "--endpoints=" + endpoints));
+        line.addAll(List.of(command.split(" ")));
+        return ExternalCommand.run(line, Map.of(), "");
+    }
+
+    private static void assertPrints(String text, ExternalCommand.Result result) {
+        assertTrue(result.all().contains(text), result.all());
     }
 }

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class WalCorruptionIT {
     private static final int PUTS = 40;
-    private static final int RANDOM_TRUNCATIONS = TestSize.of(1, 30);
-    private static final int FLIPS = TestSize.of(2, 30);
+    private static final int RANDOM_TRUNCATIONS = 30;
+    private static final int FLIPS = TestSize.of(1, 30);
     private static final long SEED = Long.getLong("faults.seed", 1);
     /** The errors for a truncated WAL that is otherwise intact but ends before the last applied entry. */
     private static final Pattern SHORT_LOG =
@@ -70,13 +70,11 @@ class WalCorruptionIT {
         SplittableRandom random = new SplittableRandom(SEED);
         Stream<Long> inside = random.longs(RANDOM_TRUNCATIONS, 0, wal.end()).boxed();
         List<WalFile.Record> records = wal.records();
-        return Stream.concat(
-                Stream.of(
-                        0L,
-                        records.get(records.size() / 2).begin(),
-                        records.get(records.size() - 1).begin() + 8,
-                        wal.end() - 1),
-                inside);
+        long middle = records.get(records.size() / 2).begin();
+        long tornTail = wal.end() - 1;
+        return TestSize.of(
+                Stream.of(middle, tornTail),
+                Stream.concat(Stream.of(0L, middle, records.getLast().begin() + 8, tornTail), inside));
     }
 
     @ParameterizedTest

@@ -19,6 +19,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.check.KeyRange;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -109,7 +110,7 @@ class BadInputIT {
     @Test
     void randomBytes_neverHarm() {
         SplittableRandom random = new SplittableRandom(1);
-        for (int i = 0; i < 500; i++) {
+        for (int i = 0; i < TestSize.of(100, 500); i++) {
             byte[] bytes = new byte[random.nextInt(60)];
             random.nextBytes(bytes);
             codeOf("etcdserverpb.KV/Txn", bytes);
@@ -269,14 +270,14 @@ class BadInputIT {
     // track record W11
     @Tag("slow")
     @Test
-    void tenThousandWatches_openedAndCancelled() {
+    void thousandsOfWatches_openedAndCancelled() {
         try (EtcdClient client = server.connect();
                 WatchStreamClient watch = client.watch()) {
             WatchCreateRequest create = WatchCreateRequest.newBuilder()
                     .setKey(EtcdClient.bytes("w"))
                     .setRangeEnd(EtcdClient.bytes("x"))
                     .build();
-            for (int batch = 0; batch < 100; batch++) {
+            for (int batch = 0; batch < TestSize.of(20, 100); batch++) {
                 int before = watch.stream().count();
                 for (int i = 0; i < 100; i++) watch.create(create);
                 int created = before + 100;
@@ -288,7 +289,7 @@ class BadInputIT {
                 Await.until("100 cancelled", () -> watch.stream().count() == created + 100);
             }
             client.put("w", "nobody watches");
-            for (int i = 0; i < 1_000; i++) {
+            for (int i = 0; i < TestSize.of(200, 1_000); i++) {
                 try (WatchStreamClient stream = client.watch()) {
                     stream.create(create);
                 }

@@ -2,65 +2,34 @@ package io.actd.multijvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
-import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.multijvm.server.Servers;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoublePredicate;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests the metrics that three members report about themselves and their peers while members stop and start
- * (operations.md §8).
+ * Checks the metrics that the three members of {@link ClusterIT} report about themselves and their peers while members
+ * stop and start (operations.md §8).
  */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("slow")
-class MetricsIT {
+final class ClusterMetrics {
     private static final int MORE_THAN_THE_LOG_KEEPS = 300;
     private static final String FAILED = "etcd_server_proposals_failed_total";
 
-    @RegisterExtension
-    static final Servers SERVERS = new Servers();
+    private final Members<ServerProcess> cluster;
 
-    private static Members<ServerProcess> cluster;
-
-    @BeforeAll
-    static void bootstrap() {
-        Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 has not all of these");
-        cluster = Members.start(SERVERS, 3, "--snapshot-count=100", "--snapshot-catchup-entries=10");
+    ClusterMetrics(Members<ServerProcess> cluster) {
+        this.cluster = cluster;
     }
 
-    @AfterEach
-    void assertEqualHashes() {
-        boolean majorityRuns = cluster.running().size() > 1;
-        if (majorityRuns) cluster.awaitEqualHashes();
-    }
-
-    @AfterAll
-    static void forget() {
-        cluster = null;
-    }
-
-    @Test
-    @Order(1)
-    void healthyCluster_reportsRolesAndPeers() {
+    void assertRolesAndPeers() {
         for (ServerProcess member : cluster.members()) {
             awaitValue(member, "etcd_server_has_leader", 1);
             awaitLeaderGauge(member);
@@ -78,9 +47,7 @@ class MetricsIT {
         }
     }
 
-    @Test
-    @Order(2)
-    void proposals_areCountedAtEveryMember() {
+    void assertProposalsAreCounted() {
         cluster.inOneTerm(() -> {
             ServerProcess leader = cluster.leader();
             ServerProcess follower = cluster.follower();
@@ -114,9 +81,8 @@ class MetricsIT {
         });
     }
 
-    @Test
-    @Order(3)
-    void leaderKilled_isReportedUnreachableAndCatchesUp() {
+    /** Kills the leader, which its peers must report as unreachable, and lets it catch up. */
+    void assertLeaderRestartIsReported() {
         ServerProcess killed = cluster.leader();
         String id = hex(killed);
         List<ServerProcess> survivors =
@@ -143,17 +109,17 @@ class MetricsIT {
             survivor.log().await("saved snapshot to disk", Await.TIMEOUT); // spec OP-89
         }
 
-        killed.restart();
+        long keys;
+        try (EtcdClient client = killed.restart().connect()) {
+            keys = Await.retry("all keys are read", () -> client.all(0)).getCount();
+        }
+        assertTrue(keys >= MORE_THAN_THE_LOG_KEEPS, keys + " keys");
         for (ServerProcess member : cluster.members()) {
-            awaitValue(member, "etcd_debugging_mvcc_keys_total", MORE_THAN_THE_LOG_KEEPS);
+            awaitValue(member, "etcd_debugging_mvcc_keys_total", (double) keys);
         }
     }
 
-    @Test
-    @Order(4)
-    void proposalWithoutAMajority_isCountedAsFailed() {
-        ServerProcess left = cluster.follower();
-        cluster.members().stream().filter(member -> member != left).forEach(ServerProcess::kill9);
+    static void assertProposalWithoutMajorityFails(ServerProcess left) {
         awaitValue(left, "etcd_server_has_leader", 0);
         double failed = current(left, FAILED);
         try (EtcdClient client = left.connect()) {
@@ -191,7 +157,7 @@ class MetricsIT {
                 .findFirst());
     }
 
-    private static void awaitLeaderGauge(ServerProcess member) {
+    private void awaitLeaderGauge(ServerProcess member) {
         Await.until("place of " + member.name(), () -> {
             boolean shown = current(member, "etcd_server_is_leader") == 1;
             return shown == (member == cluster.leader());
