@@ -27,6 +27,18 @@
       <artifactId>actd-pekko</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- Only for the constants of PluginKeys, which the compiler copies. -->
+    <dependency>
+      <groupId>io.actd</groupId>
+      <artifactId>actd-protocol</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>

@@ -26,6 +26,18 @@
       <groupId>io.actd</groupId>
       <artifactId>actd-client</artifactId>
     </dependency>
+    <!-- Only for the constants of PluginKeys, which the compiler copies. -->
+    <dependency>
+      <groupId>io.actd</groupId>
+      <artifactId>actd-protocol</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-typed_${scala.binary.version}</artifactId>

@@ -10,6 +10,7 @@ import io.actd.client.Result;
 import io.actd.client.Session;
 import io.actd.client.StoreException;
 import io.actd.client.WatchListener;
+import io.actd.protocol.PluginKeys;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -80,10 +81,10 @@ public final class ActdLease extends Lease {
         this.settings = settings;
         this.store = ActdStore.get(system);
         this.client = store.store().async();
-        this.key = store.prefix() + "lease/" + settings.leaseName();
+        this.key = store.prefix() + PluginKeys.LEASE + settings.leaseName();
         this.timeout = settings.timeoutSettings().getOperationTimeout();
         this.resolver = SplitBrainLeasePolicy.of(settings.leaseName(), system);
-        this.loan = store.prefix() + "loan/" + settings.leaseName();
+        this.loan = store.prefix() + PluginKeys.LOAN + settings.leaseName();
     }
 
     private synchronized boolean confirm(boolean owned) {

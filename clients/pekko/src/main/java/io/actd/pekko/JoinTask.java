@@ -7,6 +7,7 @@ import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.StoreException;
 import io.actd.client.internal.Threads;
+import io.actd.protocol.PluginKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,8 +72,8 @@ final class JoinTask implements Extension {
         this.cluster = Cluster.get(system);
         this.store = ActdStore.get(system);
         this.name = name;
-        this.nodes = store.prefix() + "cluster/" + name + "/nodes/";
-        this.id = store.prefix() + "cluster/" + name + "/id";
+        this.nodes = store.prefix() + PluginKeys.CLUSTER + name + "/" + PluginKeys.NODES;
+        this.id = store.prefix() + PluginKeys.CLUSTER + name + "/" + PluginKeys.CLUSTER_ID;
         this.self = cluster.selfAddress().toString();
         this.log = Logging.getLogger(system, ClusterJoin.class);
         this.thread = Threads.unstarted("actd-join-" + name, this::run);

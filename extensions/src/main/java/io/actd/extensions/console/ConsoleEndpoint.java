@@ -10,6 +10,7 @@ import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.http.HttpResponses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,7 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
             "history.js",
             "keys.js",
             "kubernetes.js",
+            LayoutModule.NAME,
             "leases.js",
             "maintenance.js",
             "overview.js",
@@ -164,11 +166,15 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
     }
 
     private static StaticFile load(String name) {
+        var bytes = name.equals(LayoutModule.NAME) ? LayoutModule.source().getBytes(StandardCharsets.UTF_8) : read(name);
+        var etag = "\"" + Hashing.farmHashFingerprint64().hashBytes(bytes) + "\"";
+        return new StaticFile(HttpEntities.create(type(name), bytes), etag);
+    }
+
+    private static byte[] read(String name) {
         try {
             var url = Resources.getResource(ConsoleEndpoint.class, LIBRARIES.getOrDefault(name, DIRECTORY + name));
-            var bytes = Resources.toByteArray(url);
-            var etag = "\"" + Hashing.farmHashFingerprint64().hashBytes(bytes) + "\"";
-            return new StaticFile(HttpEntities.create(type(name), bytes), etag);
+            return Resources.toByteArray(url);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

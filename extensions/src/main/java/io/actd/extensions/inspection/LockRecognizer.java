@@ -5,6 +5,7 @@ import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.read.ReadCost;
+import io.actd.protocol.PluginKeys;
 import io.actd.protocol.extension.HeldLock;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.statemachine.operation.Permissions;
@@ -31,7 +32,7 @@ final class LockRecognizer {
 
     /** What {@code ActdLease} writes to {@code PREFIXlease/NAME}: the owner, and a line with a UUID. */
     private static final Pattern PEKKO_VALUE =
-            Pattern.compile("([^\\n]*)\\n[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+            Pattern.compile("([^\\n]*)\\n" + PluginKeys.UUID_PATTERN);
 
     private final MvccStore store;
     private final Permissions caller;

@@ -11,6 +11,7 @@ import com.google.protobuf.CodedInputStream;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.GzipInput;
+import io.actd.protocol.PluginKeys;
 import io.actd.protocol.extension.DecodedValue;
 import io.actd.protocol.extension.PekkoObject;
 import java.io.DataInputStream;
@@ -42,8 +43,8 @@ final class PekkoDecoder {
             JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_CONTENT).build();
 
     private static final ByteString GZIP_MAGIC = ByteString.fromHex("1f8b");
-    private static final Pattern EVENT_KEY = Pattern.compile("\0event/[0-9a-f]{16}\\z");
-    private static final Pattern SNAPSHOT_KEY = Pattern.compile("\0[0-9a-f]{16}\\z");
+    private static final Pattern EVENT_KEY = Pattern.compile(PluginKeys.SEPARATOR + PluginKeys.EVENT + PluginKeys.NUMBER_PATTERN + "\\z");
+    private static final Pattern SNAPSHOT_KEY = Pattern.compile(PluginKeys.SEPARATOR + PluginKeys.NUMBER_PATTERN + "\\z");
 
     /** The format version of a value that refers to chunks. */
     private static final byte CHUNKED_SNAPSHOT = 4;
@@ -85,15 +86,15 @@ final class PekkoDecoder {
         var name = key.toString(StandardCharsets.ISO_8859_1);
         var decoded = DecodedValue.newBuilder();
         try {
-            if (name.contains("journal/") && EVENT_KEY.matcher(name).find()) {
+            if (name.contains(PluginKeys.JOURNAL) && EVENT_KEY.matcher(name).find()) {
                 addEvents(value, decoded);
-            } else if (name.contains("snapshot/") && SNAPSHOT_KEY.matcher(name).find()) {
+            } else if (name.contains(PluginKeys.SNAPSHOT) && SNAPSHOT_KEY.matcher(name).find()) {
                 if (!value.isEmpty() && value.byteAt(0) == CHUNKED_SNAPSHOT) {
                     decoded.setProblem("The snapshot is stored in chunks, and is too large to show.");
                 } else {
                     decoded.addPekkoObjects(readable(snapshot(payload(value))));
                 }
-            } else if (name.contains("state/") && !value.isEmpty() && isPayloadVersion(value.byteAt(0))) {
+            } else if (name.contains(PluginKeys.STATE) && !value.isEmpty() && isPayloadVersion(value.byteAt(0))) {
                 decoded.addPekkoObjects(readable(payload(value)));
             } else {
                 return Optional.empty();

@@ -3,6 +3,7 @@ package io.actd.extensions.timetravel;
 import static io.actd.extensions.timetravel.Neighbors.text;
 
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.PluginKeys;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
@@ -23,25 +24,25 @@ public final class KeyProtection {
     public static final int MAX_VALUE_BYTES = 1024;
 
     private static final List<String> MARKERS = List.of(
-            "journal",
-            "snapshot",
-            "state",
-            "projection/",
-            "cluster/",
+            PekkoKeys.JOURNAL_STEM,
+            PekkoKeys.SNAPSHOT_STEM,
+            PekkoKeys.STATE_STEM,
+            PluginKeys.PROJECTION,
+            PluginKeys.CLUSTER,
             "lease",
-            "loan/",
+            PluginKeys.LOAN,
             "/last",
             "/ranges/",
             "/ipaddresses/",
             "compact_rev_key");
 
-    private static final String UUID = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}";
-    private static final Pattern UUID_VALUE = Pattern.compile(UUID);
-    private static final Pattern LEASE_VALUE = Pattern.compile("[^\\n]*+\\n" + UUID);
+    private static final Pattern UUID_VALUE = Pattern.compile(PluginKeys.UUID_PATTERN);
+    private static final Pattern LEASE_VALUE = Pattern.compile("[^\\n]*+\\n" + PluginKeys.UUID_PATTERN);
     private static final Pattern STATE_VALUE = Pattern.compile("(?s)[\\x01-\\x03]\\x00.{15}");
-    private static final Pattern PROJECTION_KEY = Pattern.compile("projection/([^/]++/)");
+    private static final Pattern PROJECTION_KEY = Pattern.compile(PluginKeys.PROJECTION + "([^/]++/)");
     private static final Pattern OFFSET = Pattern.compile("(?s)[0-9]++(:[-0-9]++:.*)?");
-    private static final Pattern NODE_KEY = Pattern.compile("cluster/[^/]++/nodes/(pekko|akka)[.a-z]*+://");
+    private static final Pattern NODE_KEY =
+            Pattern.compile(PluginKeys.CLUSTER + "[^/]++/" + PluginKeys.NODES + "(pekko|akka)[.a-z]*+://");
     private static final Pattern WAITER = Pattern.compile("(-?[0-9a-f]{1,16})(-[0-9]++)?");
     private static final Pattern QUEUE_KEY = Pattern.compile("/(items|claims)/(0{6}[0-9a-f]{10})\\z");
     private static final Pattern COUNTER = Pattern.compile("[0-9]{1,18}");
@@ -106,12 +107,12 @@ public final class KeyProtection {
 
     /** Returns whether the key lists an entity that has a journal. */
     private boolean isPersistenceId(String name) {
-        var parts = name.split("journal-id/", 2);
-        return parts.length == 2 && neighbors.has(parts[0] + "journal/" + parts[1] + "\0highest", any -> true);
+        var parts = name.split(PluginKeys.JOURNAL_ID, 2);
+        return parts.length == 2 && neighbors.has(parts[0] + PluginKeys.JOURNAL + parts[1] + PluginKeys.SEPARATOR + PluginKeys.HIGHEST, any -> true);
     }
 
     private static boolean isDurableState(KeyValue kv) {
-        return STATE_VALUE.matcher(value(kv)).lookingAt() && text(kv.getKey()).contains("state/");
+        return STATE_VALUE.matcher(value(kv)).lookingAt() && text(kv.getKey()).contains(PluginKeys.STATE);
     }
 
     /** Returns whether the key is an offset beside events, durable states, or the status of its worker. */
@@ -119,14 +120,14 @@ public final class KeyProtection {
         var key = PROJECTION_KEY.matcher(name);
         if (!key.find() || !OFFSET.matcher(value).matches()) return false;
         var prefix = name.substring(0, key.start());
-        var status = prefix + "projection-status/" + name.substring(key.start(1));
+        var status = prefix + PluginKeys.PROJECTION_STATUS + name.substring(key.start(1));
         return neighbors.has(status, kv -> kv.getLease() != 0) || hasApplication(prefix);
     }
 
     private boolean hasApplication(String prefix) {
         if (prefix.equals(prefixWithoutApplication)) return false;
-        boolean found = neighbors.hasFirst(prefix + "journal/", kv -> PekkoKeys.isJournal(text(kv.getKey())))
-                || neighbors.hasFirst(prefix + "state/", KeyProtection::isDurableState);
+        boolean found = neighbors.hasFirst(prefix + PluginKeys.JOURNAL, kv -> PekkoKeys.isJournal(text(kv.getKey())))
+                || neighbors.hasFirst(prefix + PluginKeys.STATE, KeyProtection::isDurableState);
         if (!found) prefixWithoutApplication = prefix;
         return found;
     }
@@ -138,14 +139,14 @@ public final class KeyProtection {
     }
 
     private boolean isClusterId(String name, String value) {
-        return name.endsWith("/id")
+        return name.endsWith("/" + PluginKeys.CLUSTER_ID)
                 && UUID_VALUE.matcher(value).matches()
-                && neighbors.hasFirst(folder(name) + "nodes/", KeyProtection::isNode);
+                && neighbors.hasFirst(folder(name) + PluginKeys.NODES, KeyProtection::isNode);
     }
 
     private static boolean isLock(String name, String value, long lease) {
         if (lease == 0) return false;
-        boolean isPekkoLease = (name.contains("lease/") || name.contains("loan/"))
+        boolean isPekkoLease = (name.contains(PluginKeys.LEASE) || name.contains(PluginKeys.LOAN))
                 && LEASE_VALUE.matcher(value).matches();
         return isPekkoLease || isNamedAfter(lease, name);
     }

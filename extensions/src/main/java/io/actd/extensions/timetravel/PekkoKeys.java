@@ -1,5 +1,6 @@
 package io.actd.extensions.timetravel;
 
+import io.actd.protocol.PluginKeys;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -8,25 +9,37 @@ import org.jspecify.annotations.Nullable;
  * each byte.
  */
 final class PekkoKeys {
-    private static final Pattern OF_JOURNAL = Pattern.compile("highest|deleted|(event|tags)/[0-9a-f]{16}");
-    private static final Pattern OF_SNAPSHOT = Pattern.compile("[0-9a-f]{16}");
-    private static final Pattern FOLDER = Pattern.compile("(journal|snapshot|state)(-[a-z]{1,16})?/");
-    private static final Pattern INDEX_FOLDER = Pattern.compile("(journal|state)-[a-z]{1,16}/");
+    /** The names of all folders of a plugin begin with its stem. */
+    static final String JOURNAL_STEM = stem(PluginKeys.JOURNAL);
+
+    static final String SNAPSHOT_STEM = stem(PluginKeys.SNAPSHOT);
+    static final String STATE_STEM = stem(PluginKeys.STATE);
+
+    private static final Pattern OF_JOURNAL = Pattern.compile(PluginKeys.JOURNAL_ENTRY_PATTERN);
+    private static final Pattern OF_SNAPSHOT = Pattern.compile(PluginKeys.NUMBER_PATTERN);
+    private static final Pattern FOLDER =
+            Pattern.compile("(" + JOURNAL_STEM + "|" + SNAPSHOT_STEM + "|" + STATE_STEM + ")(-[a-z]{1,16})?/");
+    private static final Pattern INDEX_FOLDER =
+            Pattern.compile("(" + JOURNAL_STEM + "|" + STATE_STEM + ")-[a-z]{1,16}/");
 
     private PekkoKeys() {}
 
+    private static String stem(String folder) {
+        return folder.substring(0, folder.length() - 1);
+    }
+
     /** Returns whether the key has the layout of a journal, a snapshot store, or the index of a tag. */
     static boolean isJournal(String name) {
-        var parts = name.split("\0", 2);
+        var parts = name.split(PluginKeys.SEPARATOR, 2);
         if (parts.length == 1) return false;
         var folder = parts[0];
-        return (folder.contains("journal/") && OF_JOURNAL.matcher(parts[1]).matches())
-                || (folder.contains("snapshot/")
+        return (folder.contains(PluginKeys.JOURNAL) && OF_JOURNAL.matcher(parts[1]).matches())
+                || (folder.contains(PluginKeys.SNAPSHOT)
                         && OF_SNAPSHOT.matcher(parts[1]).matches())
-                || (folder.contains("snapshot-chunk/")
+                || (folder.contains(PluginKeys.SNAPSHOT_CHUNK)
                         && OF_SNAPSHOT.matcher(parts[1]).lookingAt())
-                || folder.contains("journal-tag/")
-                || folder.contains("state-tag/");
+                || folder.contains(PluginKeys.JOURNAL_TAG)
+                || folder.contains(PluginKeys.STATE_TAG);
     }
 
     /**
@@ -34,11 +47,11 @@ final class PekkoKeys {
      * folder {@code state/}, so the ID of a durable state must have the separator of Pekko's {@code PersistenceId}.
      */
     static @Nullable String entityOf(String name) {
-        var parts = name.split("\0", 3);
+        var parts = name.split(PluginKeys.SEPARATOR, 3);
         boolean isEvents = parts.length == 1
-                ? name.contains("journal-id/")
+                ? name.contains(PluginKeys.JOURNAL_ID)
                 : FOLDER.matcher(parts[0]).find();
-        if (!isEvents && !(name.contains("state/") && name.contains("|"))) return null;
+        if (!isEvents && !(name.contains(PluginKeys.STATE) && name.contains("|"))) return null;
         var id = parts.length > 1 && INDEX_FOLDER.matcher(parts[0]).find() ? parts[1] : parts[0];
         return id.substring(id.lastIndexOf('/') + 1);
     }

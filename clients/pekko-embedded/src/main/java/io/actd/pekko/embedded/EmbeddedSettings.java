@@ -10,6 +10,7 @@ import io.actd.extensions.api.BadValueException;
 import io.actd.extensions.api.Url;
 import io.actd.pekko.ClusterJoin;
 import io.actd.pekko.StartupCheck;
+import io.actd.protocol.PluginKeys;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -34,7 +35,12 @@ record EmbeddedSettings(Config config) {
      * crash would end all nodes, and nobody could make room.
      */
     private static final List<String> EXEMPT_KEYS = List.of(
-            "lease/", "loan/", "stopping/", "journal//sharding/", "journal-id//sharding/", "snapshot//sharding/");
+            PluginKeys.LEASE,
+            PluginKeys.LOAN,
+            "stopping/",
+            PluginKeys.JOURNAL + "/sharding/",
+            PluginKeys.JOURNAL_ID + "/sharding/",
+            PluginKeys.SNAPSHOT + "/sharding/");
 
     /** The values of {@code mode}. */
     enum Mode {

@@ -5,12 +5,13 @@ import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Result;
+import io.actd.protocol.PluginKeys;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** The keys of the journal and the snapshot store, as listed in the package's documentation. */
+/** The keys of the journal and the snapshot store, in the layout of {@code PluginKeys}. */
 record JournalKeys(String prefix) {
-    static final String SEPARATOR = "\0";
+    static final String SEPARATOR = PluginKeys.SEPARATOR;
 
     /** Formats a sequence number as 16 hex digits, so that keys and values sort numerically. */
     static String hex(long sequence) {
@@ -36,7 +37,7 @@ record JournalKeys(String prefix) {
         /** The sequence number at the end of a key. */
         static long sequence(KeyValue keyValue) {
             var key = keyValue.key();
-            return Long.parseLong(key.substring(key.length() - 16).toString(), 16);
+            return Long.parseLong(key.substring(key.length() - PluginKeys.NUMBER_DIGITS).toString(), 16);
         }
 
         Keys all() {
@@ -50,11 +51,11 @@ record JournalKeys(String prefix) {
     }
 
     private String journal(String id, String name) {
-        return prefix + "journal/" + id + SEPARATOR + name;
+        return prefix + PluginKeys.JOURNAL + id + SEPARATOR + name;
     }
 
     Keys highest(String id) {
-        return Keys.key(journal(id, "highest"));
+        return Keys.key(journal(id, PluginKeys.HIGHEST));
     }
 
     /** Holds until the entity with this highest sequence number is deleted for good, even if its ID is used again. */
@@ -63,54 +64,54 @@ record JournalKeys(String prefix) {
     }
 
     Keys deleted(String id) {
-        return Keys.key(journal(id, "deleted"));
+        return Keys.key(journal(id, PluginKeys.DELETED));
     }
 
     Numbered events(String id) {
-        return new Numbered(journal(id, "event/"));
+        return new Numbered(journal(id, PluginKeys.EVENT));
     }
 
     /**
      * A range that includes the events of all entities of a type. IDs without a type can be anywhere in the journal.
      */
     Keys entitiesOf(String entityType) {
-        return Keys.prefix(prefix + "journal/" + SliceFilter.idPrefix(entityType));
+        return Keys.prefix(prefix + PluginKeys.JOURNAL + SliceFilter.idPrefix(entityType));
     }
 
     /** The events and sequence numbers of all entities. */
     Keys journals() {
-        return Keys.prefix(prefix + "journal/");
+        return Keys.prefix(prefix + PluginKeys.JOURNAL);
     }
 
     /** The persistence ID in a key of {@link #entitiesOf}; empty unless the key is that of an atomic write. */
     Optional<String> idOfWrite(Bytes key) {
-        return idBefore("event/", key);
+        return idBefore(PluginKeys.EVENT, key);
     }
 
     /** The persistence ID in a key of {@link #journals}; empty unless the key is a {@link #highest}. */
     Optional<String> idOfHighest(Bytes key) {
-        return idBefore("highest", key);
+        return idBefore(PluginKeys.HIGHEST, key);
     }
 
     private Optional<String> idBefore(String suffix, Bytes key) {
         var name = key.toString();
         int end = name.lastIndexOf(SEPARATOR);
         return name.startsWith(SEPARATOR + suffix, end)
-                ? Optional.of(name.substring(prefix.length() + "journal/".length(), end))
+                ? Optional.of(name.substring(prefix.length() + PluginKeys.JOURNAL.length(), end))
                 : Optional.empty();
     }
 
     Numbered tagsOf(String id) {
-        return new Numbered(journal(id, "tags/"));
+        return new Numbered(journal(id, PluginKeys.TAGS));
     }
 
     Numbered snapshots(String id) {
-        return new Numbered(prefix + "snapshot/" + id + SEPARATOR);
+        return new Numbered(prefix + PluginKeys.SNAPSHOT + id + SEPARATOR);
     }
 
     /** The prefix of the chunks of the snapshots at a sequence number. */
     String snapshotChunks(String id, long sequence) {
-        return prefix + "snapshot-chunk/" + id + SEPARATOR + hex(sequence) + "/";
+        return prefix + PluginKeys.SNAPSHOT_CHUNK + id + SEPARATOR + hex(sequence) + "/";
     }
 
     /** The chunks of the snapshots between two sequence numbers, inclusive. */
@@ -122,17 +123,17 @@ record JournalKeys(String prefix) {
 
     /** The prefix of the keys that list the persistence IDs. */
     Bytes idIndex() {
-        return Bytes.of(prefix + "journal-id/");
+        return Bytes.of(prefix + PluginKeys.JOURNAL_ID);
     }
 
     /** The marker of {@link IdIndexMigration}. */
     Keys idIndexComplete() {
-        return Keys.key(prefix + "journal-id-complete");
+        return Keys.key(prefix + PluginKeys.JOURNAL_ID_COMPLETE);
     }
 
     /** The prefix of all entries of a tag's index. */
     String tagIndex(String tag) {
-        return prefix + "journal-tag/" + tag + SEPARATOR;
+        return prefix + PluginKeys.JOURNAL_TAG + tag + SEPARATOR;
     }
 
     Numbered tagIndex(String tag, String id) {

@@ -1,9 +1,10 @@
 package io.actd.pekko.persistence;
 
 import io.actd.pekko.ActdStore;
+import io.actd.protocol.PluginKeys;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 
-/** The keys of all workers of a projection, as listed in the package's documentation. */
+/** The keys of all workers of a projection, in the layout of {@code PluginKeys}. */
 record ProjectionKeys(String prefix, String name) {
     ProjectionKeys {
         checkName(name);
@@ -20,14 +21,14 @@ record ProjectionKeys(String prefix, String name) {
     }
 
     String offsetPrefix() {
-        return prefix + "projection/" + name + "/";
+        return prefix + PluginKeys.PROJECTION + name + "/";
     }
 
     String statusPrefix() {
-        return prefix + "projection-status/" + name + "/";
+        return prefix + PluginKeys.PROJECTION_STATUS + name + "/";
     }
 
     String paused() {
-        return prefix + "projection-paused/" + name;
+        return prefix + PluginKeys.PROJECTION_PAUSED + name;
     }
 }

@@ -2,6 +2,7 @@ package io.actd.pekko.persistence;
 
 import io.actd.client.Bytes;
 import io.actd.client.Keys;
+import io.actd.protocol.PluginKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +19,7 @@ record SliceRange(int min, int max) {
     /** Pekko's number of slices is not configurable. */
     private static final int SLICES = 1024;
 
-    private static final Pattern KEY = Pattern.compile("slices-(\\d{4})-(\\d{4})");
+    private static final Pattern KEY = Pattern.compile(PluginKeys.SLICES_PATTERN);
 
     SliceRange {
         int size = max - min + 1;
@@ -42,7 +43,7 @@ record SliceRange(int min, int max) {
     }
 
     String key() {
-        return String.format(Locale.ROOT, "slices-%04d-%04d", min, max);
+        return PluginKeys.SLICES + String.format(Locale.ROOT, "%04d-%04d", min, max);
     }
 
     /**
@@ -60,6 +61,6 @@ record SliceRange(int min, int max) {
     }
 
     private static Bytes firstKey(String prefix, int slice) {
-        return Bytes.of(prefix + String.format(Locale.ROOT, "slices-%04d", slice));
+        return Bytes.of(prefix + PluginKeys.SLICES + String.format(Locale.ROOT, "%04d", slice));
     }
 }

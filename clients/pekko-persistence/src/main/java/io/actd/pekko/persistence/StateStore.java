@@ -6,6 +6,7 @@ import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.pekko.ActdStore;
+import io.actd.protocol.PluginKeys;
 import java.security.SecureRandom;
 import java.util.ConcurrentModificationException;
 import java.util.List;
@@ -46,7 +47,6 @@ final class StateStore
                 DurableStateStoreQuery<Object>,
                 DurableStateStoreBySliceQuery<Object>,
                 DurableStateStorePagedPersistenceIdsQuery<Object> {
-    private static final char SEPARATOR = '\0';
     private static final int PARALLELISM = 8;
     private static final long LATEST_REVISION = 0;
 
@@ -67,8 +67,8 @@ final class StateStore
         this.feed = new KeyFeed(shared.store());
         this.serialization = SerializationExtension.get(system);
         this.persistence = Persistence.get(system);
-        this.states = shared.prefix() + "state/";
-        this.tags = shared.prefix() + "state-tag/";
+        this.states = shared.prefix() + PluginKeys.STATE;
+        this.tags = shared.prefix() + PluginKeys.STATE_TAG;
     }
 
     @Override
@@ -106,7 +106,7 @@ final class StateStore
             if (found.isEmpty()) return CompletableFuture.completedStage(Done.getInstance());
             var tag = Payload.of(found.get().value()).tag();
             return store.when(key.hasModRevision(found.get().modRevision()))
-                    .then(Op.delete(key), Op.delete(tags + tag + SEPARATOR + id))
+                    .then(Op.delete(key), Op.delete(tags + tag + PluginKeys.SEPARATOR + id))
                     .commit()
                     .thenCompose(done ->
                             done.succeeded() ? CompletableFuture.completedStage(Done.getInstance()) : deleteKeys(id));
@@ -146,9 +146,9 @@ final class StateStore
         var txn = store.when(key.hasModRevision(modRevision))
                 .then(Op.put(key.from(), value))
                 .otherwise(Op.get(key));
-        if (!payload.tag().isEmpty()) txn = txn.then(Op.put(tags + payload.tag() + SEPARATOR + id, ""));
+        if (!payload.tag().isEmpty()) txn = txn.then(Op.put(tags + payload.tag() + PluginKeys.SEPARATOR + id, ""));
         if (!oldTag.isEmpty() && !oldTag.equals(payload.tag())) {
-            txn = txn.then(Op.delete(tags + oldTag + SEPARATOR + id));
+            txn = txn.then(Op.delete(tags + oldTag + PluginKeys.SEPARATOR + id));
         }
         // The condition of a first write holds again once the key is deleted, so it must not be executed twice.
         if (modRevision > 0) txn = txn.idempotent();
@@ -176,7 +176,7 @@ final class StateStore
      */
     private CompletionStage<Optional<DurableStateChange<Object>>> load(KeyValue indexEntry, String tag, long revision) {
         var name = indexEntry.key().toString();
-        var id = name.substring(name.indexOf(SEPARATOR) + 1);
+        var id = name.substring(name.indexOf(PluginKeys.SEPARATOR) + 1);
         return store.get(Op.get(states + id).at(revision)).thenApply(found -> found.first()
                 .filter(state -> state.modRevision() == indexEntry.modRevision())
                 .flatMap(state -> {
@@ -193,7 +193,7 @@ final class StateStore
     }
 
     private Keys tagIndex(String tag) {
-        return Keys.prefix(tags + tag + SEPARATOR);
+        return Keys.prefix(tags + tag + PluginKeys.SEPARATOR);
     }
 
     @Override

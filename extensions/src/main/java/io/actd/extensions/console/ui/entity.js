@@ -5,6 +5,7 @@ import { asText, fromBase64, keyRange, prefixRange, showKey } from './bytes.js';
 import { Badge, Card, Empty, Loaded, PageHeader, go, link, useQuery } from './components.js';
 import { count, time } from './format.js';
 import { decodeLater } from './kubernetes.js';
+import { DELETED, EVENT, HIGHEST, JOURNAL, NUMBER_DIGITS, NUMBER_PATTERN, SEPARATOR, SNAPSHOT, STATE } from './layout.js';
 import { Value, describe } from './values.js';
 
 /** Decode returns no more events of one atomic write. */
@@ -16,13 +17,17 @@ const PREVIEW_BYTES = 300;
 /** The ID of the serializer jackson-json. */
 const JACKSON_JSON = '31';
 
-const hex = sequenceNr => sequenceNr.toString(16).padStart(16, '0');
+const EVENT_KEY = new RegExp(`^([^]*?)${JOURNAL}([^${SEPARATOR}]*)${SEPARATOR}${EVENT}(${NUMBER_PATTERN})$`);
+const SNAPSHOT_KEY = new RegExp(`^([^]*?)${SNAPSHOT}([^${SEPARATOR}]*)${SEPARATOR}${NUMBER_PATTERN}$`);
+const STATE_KEY = new RegExp(`^([^]*?)${STATE}([^]*)$`);
+
+const journalOf = (prefix, id) => prefix + JOURNAL + id + SEPARATOR;
+const hex = sequenceNr => sequenceNr.toString(16).padStart(NUMBER_DIGITS, '0');
 const sequenceNrOf = digits => (/^00[01][0-9a-f]{13}$/.test(digits) ? parseInt(digits, 16) : 0);
 
 /** Returns the parameters of the page that decodes a key-value; undefined unless it is an event, a snapshot or a durable state. */
 export function entityOf({ key, value }) {
-  const [, prefix, id, digits] = key.match(/^([^]*?)journal\/([^\0]*)\0event\/([0-9a-f]{16})$/) ?? key.match(/^([^]*?)snapshot\/([^\0]*)\0[0-9a-f]{16}$/)
-    ?? (looksLikeState(value) ? key.match(/^([^]*?)state\/([^]*)$/) : null) ?? [];
+  const [, prefix, id, digits] = key.match(EVENT_KEY) ?? key.match(SNAPSHOT_KEY) ?? (looksLikeState(value) ? key.match(STATE_KEY) : null) ?? [];
   return id && { prefix, id, to: digits && String(sequenceNrOf(digits)) };
 }
 
@@ -30,7 +35,7 @@ export const looksLikeState = value => /^[\x01-\x03][^]{16}/.test(value);
 
 /** Reads `highest` or `deleted` of an entity's journal. Returns 0 if it is missing or malformed. */
 export async function readSequenceNr(prefix, id, name) {
-  const { kvs } = await read(keyRange(`${prefix}journal/${id}\0${name}`));
+  const { kvs } = await read(keyRange(journalOf(prefix, id) + name));
   return sequenceNrOf(kvs[0]?.value);
 }
 
@@ -44,11 +49,11 @@ async function objectsOf({ key, value }, options, signal) {
 
 /** Returns { events, from, to, highest, deleted }: the events with the sequence numbers `from` to `to`, newest first. */
 async function readEvents(prefix, id, wanted, signal) {
-  const [highest, deleted] = await Promise.all(['highest', 'deleted'].map(name => readSequenceNr(prefix, id, name)));
+  const [highest, deleted] = await Promise.all([HIGHEST, DELETED].map(name => readSequenceNr(prefix, id, name)));
   const to = wanted < highest ? Math.max(Math.floor(wanted), deleted + 1) : highest;
   let from = Math.max(deleted + 1, to - PAGE_SIZE + 1);
   // The key of an atomic write ends with its last sequence number, which may lie beyond the page.
-  const folder = `${prefix}journal/${id}\0event/`;
+  const folder = journalOf(prefix, id) + EVENT;
   const lastOf = ({ key }) => sequenceNrOf(key.slice(folder.length));
   const { kvs } = await read({ ...prefixRange(folder), key: folder + hex(from) }, { keys_only: true, limit: PAGE_SIZE });
   const writes = kvs.filter((_, i) => i === 0 || lastOf(kvs[i - 1]) < to).reverse();
@@ -76,7 +81,7 @@ async function readLast(range, signal) {
 
 export function Entity({ prefix, id, to }) {
   const [loads, setLoads] = useState(0);
-  const ranges = [keyRange(`${prefix}state/${id}`), prefixRange(`${prefix}snapshot/${id}\0`), prefixRange(`${prefix}journal/${id}\0`)];
+  const ranges = [keyRange(prefix + STATE + id), prefixRange(prefix + SNAPSHOT + id + SEPARATOR), prefixRange(journalOf(prefix, id))];
   const [state, snapshot] = ranges.slice(0, 2).map(range => useQuery(async signal => (mayRead(range) ? readLast(range, signal) : null), [loads]));
   const journal = useQuery(signal => readEvents(prefix, id, to, signal), [loads, String(to)]);
   const hidden = ['durable state', 'snapshots', 'events'].filter((_, i) => !mayRead(ranges[i]));
@@ -89,7 +94,7 @@ export function Entity({ prefix, id, to }) {
       <${StoredObject} key=${object.version} label="Revision ${count(object.version)}" object=${object} />
     <//>`}<//>
     <${Loaded} query=${snapshot}>${object => object && html`<${Card} id="snapshot" title="Latest snapshot${object.count > 1 ? ` of ${count(object.count)}` : ''}">
-      <${StoredObject} key=${object.key} label="After event ${count(sequenceNrOf(object.key.slice(-16)))}" object=${object} />
+      <${StoredObject} key=${object.key} label="After event ${count(sequenceNrOf(object.key.slice(-NUMBER_DIGITS)))}" object=${object} />
     <//>`}<//>
     ${mayRead(ranges[2]) && html`<${Loaded} query=${journal}>${page => page.highest
       ? html`<${Events} ...${page} show=${to => go('pekko', { prefix, id, to: to < page.highest ? String(to) : undefined })} />`

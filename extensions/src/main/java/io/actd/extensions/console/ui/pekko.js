@@ -6,6 +6,10 @@ import { fromBase64, keyRange, parseKey, prefixRange, showKey } from './bytes.js
 import { Card, Empty, Loaded, PERIODIC, PageHeader, Paged, PagedArray, SearchField, Table, go, link, useQuery } from './components.js';
 import { Entity, looksLikeState, readSequenceNr } from './entity.js';
 import { count, duration } from './format.js';
+import {
+  CLUSTER, HIGHEST, JOURNAL, JOURNAL_ENTRY_PATTERN, JOURNAL_ID, JOURNAL_TAG, LEASE, NODES, NUMBER_PATTERN, PROJECTION, PROJECTION_STATUS,
+  SEPARATOR, SLICES_PATTERN, SNAPSHOT, STATE, STATE_TAG, UUID_PATTERN,
+} from './layout.js';
 import { LeaseLink } from './leases.js';
 
 const DEFAULT_PREFIX = 'pekko/';
@@ -16,20 +20,21 @@ const PARALLEL_CALLS = 4;
 const MAX_OWNER_BYTES = 256;
 const MAX_WORKERS = 2048;
 const MAX_STATUS_BYTES = 2048;
-const UUID = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$';
+const NODE_KEY = new RegExp(`^([^]*?)/${NODES}([^]*)$`);
+const SLICES_KEY = new RegExp(`^${SLICES_PATTERN}$`);
 
-const endsWithSequenceNr = ({ key }) => /\0[0-9a-f]{16}$/.test(key);
+const endsWithSequenceNr = ({ key }) => new RegExp(`${SEPARATOR}${NUMBER_PATTERN}$`).test(key);
 
 /** The folders under an application's prefix, and how the first key-value of each looks. Other programs use the same names. */
 const FOLDERS = {
-  'cluster/': ({ value }) => new RegExp(`^${UUID}`).test(value),
-  'lease/': ({ value }) => new RegExp(`\n${UUID}`).test(value),
-  'journal/': ({ key }) => /\0(deleted|highest|(event|tags)\/[0-9a-f]{16})$/.test(key),
-  'journal-id/': ({ value }) => !value,
-  'journal-tag/': endsWithSequenceNr,
-  'snapshot/': endsWithSequenceNr,
-  'state/': ({ value }) => looksLikeState(value),
-  'state-tag/': ({ key, value }) => key.includes('\0') && !value,
+  [CLUSTER]: ({ value }) => new RegExp(`^${UUID_PATTERN}$`).test(value),
+  [LEASE]: ({ value }) => new RegExp(`\n${UUID_PATTERN}$`).test(value),
+  [JOURNAL]: ({ key }) => new RegExp(`${SEPARATOR}${JOURNAL_ENTRY_PATTERN}$`).test(key),
+  [JOURNAL_ID]: ({ value }) => !value,
+  [JOURNAL_TAG]: endsWithSequenceNr,
+  [SNAPSHOT]: endsWithSequenceNr,
+  [STATE]: ({ value }) => looksLikeState(value),
+  [STATE_TAG]: ({ key, value }) => key.includes(SEPARATOR) && !value,
 };
 
 /** Returns { prefix } if the folder is one of an application, and else its { children } and whether it has `more`. */
@@ -92,12 +97,12 @@ function Applications({ chosen, search }) {
 
 const Application = ({ prefix, search }) => html`
   ${!search && html`
-    <${Section} id="nodes" title="Nodes" folder="${prefix}cluster/" view=${Nodes} />
-    <${Section} id="pekko-leases" title="Leases" folder="${prefix}lease/" view=${Leases} />
-    <${Section} id="projections" title="Projections" folder="${prefix}projection-status/" view=${Projections} prefix=${prefix} />`}
+    <${Section} id="nodes" title="Nodes" folder="${prefix}${CLUSTER}" view=${Nodes} />
+    <${Section} id="pekko-leases" title="Leases" folder="${prefix}${LEASE}" view=${Leases} />
+    <${Section} id="projections" title="Projections" folder="${prefix}${PROJECTION_STATUS}" view=${Projections} prefix=${prefix} />`}
   <div class="columns" key=${search}>
-    <${Section} id="entities" title="Event-sourced entities" folder="${prefix}journal-id/" view=${Entities} prefix=${prefix} search=${search} />
-    <${Section} id="states" title="Durable states" folder="${prefix}state/" view=${States} prefix=${prefix} search=${search} />
+    <${Section} id="entities" title="Event-sourced entities" folder="${prefix}${JOURNAL_ID}" view=${Entities} prefix=${prefix} search=${search} />
+    <${Section} id="states" title="Durable states" folder="${prefix}${STATE}" view=${States} prefix=${prefix} search=${search} />
   </div>`;
 
 const Section = ({ id, title, view, ...properties }) => html`<${Card} id=${id} title=${title}>
@@ -108,7 +113,7 @@ const none = text => html`<p class="none muted">${text}</p>`;
 
 const Nodes = ({ folder }) => html`
   <${Paged} load=${from => readPage(readableRanges(folder), from, PAGE_SIZE, { keys_only: false })} refresh=${PERIODIC}>${kvs => {
-    const nodes = kvs.map(kv => [kv, kv.key.slice(folder.length).match(/^([^]*?)\/nodes\/([^]*)$/)]).filter(([, match]) => match);
+    const nodes = kvs.map(kv => [kv, kv.key.slice(folder.length).match(NODE_KEY)]).filter(([, match]) => match);
     return !nodes.length ? none('No node is registered.') : html`<${Table} columns=${['Address', 'Cluster', 'Session', '#Since revision']}>
       ${nodes.map(([kv, [, cluster, address]]) => html`<tr key=${kv.key}>
         <td class="mono">${showKey(address)}</td>
@@ -133,7 +138,7 @@ async function readWorkers(folder, options) {
   const { items, next } = await readPage(readableRanges(folder), undefined, MAX_WORKERS, options);
   const workers = items.map(({ key: id, value }) => {
     const [, name, key] = id.slice(folder.length).match(/^([^/]*)\/?([^]*)$/);
-    const [, min, max] = key.match(/^slices-(\d{4})-(\d{4})$/)?.map(Number) ?? [];
+    const [, min, max] = key.match(SLICES_KEY)?.map(Number) ?? [];
     return { name, key, min, max, value };
   });
   return { workers, more: Boolean(next) };
@@ -148,7 +153,7 @@ function isCovered(offset, running) {
 
 /** Returns the offsets that no worker continues, and then the running workers. */
 async function readProjections(prefix) {
-  const [running, offsets] = await Promise.all([readWorkers(`${prefix}projection-status/`, {}), readWorkers(`${prefix}projection/`)]);
+  const [running, offsets] = await Promise.all([readWorkers(`${prefix}${PROJECTION_STATUS}`, {}), readWorkers(`${prefix}${PROJECTION}`)]);
   const stopped = running.more ? [] : offsets.workers.filter(offset => !isCovered(offset, running.workers));
   return { workers: [...stopped, ...running.workers], more: running.more || offsets.more };
 }
@@ -199,7 +204,7 @@ const Ids = ({ prefix, folder, search, column, number }) => html`
       </tr>`)}
     <//>`}<//>`;
 
-const Entities = properties => html`<${Ids} ...${properties} column="#Highest sequence number" number=${id => readSequenceNr(properties.prefix, id, 'highest')} />`;
+const Entities = properties => html`<${Ids} ...${properties} column="#Highest sequence number" number=${id => readSequenceNr(properties.prefix, id, HIGHEST)} />`;
 
 const States = properties => html`<${Ids} ...${properties} column="#Revision"
   number=${async id => (await read(keyRange(properties.folder + id), { keys_only: true })).kvs[0]?.version} />`;

@@ -24,6 +24,7 @@ class ConsoleLogicTest {
         try (var modules = Files.newDirectoryStream(MODULES, "*.js")) {
             for (var module : modules) Files.copy(module, dir.resolve(module.getFileName()));
         }
+        Files.writeString(dir.resolve(LayoutModule.NAME), LayoutModule.source());
         Files.createDirectory(dir.resolve("lib"));
         for (var library : ConsoleEndpoint.LIBRARIES.entrySet()) {
             copy(library.getValue(), dir.resolve(library.getKey()));
