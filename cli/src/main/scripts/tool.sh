@@ -41,6 +41,7 @@ run() {
 
     # The tools need neither Netty's JFR events and native transport, nor picocli's support for java.sql, java.time and Groovy.
     unused="-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false -Dio.grpc.netty.shaded.io.netty.transport.noNative=true"
+    unused="$unused -Dio.netty.jfr.enabled=false"
     unused="$unused -Dpicocli.converters.excludes=java.sql.+,java.time.+ -Dpicocli.disable.closures=true"
 
     # shellcheck disable=SC2086

@@ -51,12 +51,12 @@
     RevisionJumps.class,
     RevisionKeys.class,
     RevisionRecords.class,
+    Sockets.class,
     SplitBackend.class,
     StatusReport.class,
     StorageEngine.class,
     StoreBuilder.class,
     StoreDirectories.class,
-    TlsOptions.class,
     UncheckedIo.class,
     Wal.class,
     WalTail.class
@@ -79,7 +79,7 @@ import io.actd.persistence.environment.DiskSpace;
 import io.actd.statemachine.auth.AuthTable;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.persistence.mvcc.index.ReadRevision;
-import io.actd.grpc.client.TlsOptions;
+import io.actd.grpc.client.Sockets;
 import io.actd.actors.api.LogMemory;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import io.actd.statemachine.restore.WalTail;

@@ -83,7 +83,7 @@ public final class Channels {
         if (!(address instanceof InetSocketAddress named)) {
             return NettyChannelBuilder.forAddress(address)
                     .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
-                    .overrideAuthority("localhost");
+                    .overrideAuthority(serverName(endpoint));
         }
         if (endpoint.getHost() != null) {
             return NettyChannelBuilder.forAddress(named).channelType(NioSocketChannel.class);
@@ -105,6 +105,12 @@ public final class Channels {
         return ServerUrl.parseEndpoint(endpoint.toString(), false);
     }
 
+    /** Returns the name under which the server of an endpoint is addressed. */
+    static String serverName(URI endpoint) {
+        var url = url(endpoint);
+        return url.unix() ? "localhost" : url.host();
+    }
+
     /** Returns whether the scheme of an endpoint asks for TLS. */
     public static boolean usesTls(URI endpoint) {
         return url(endpoint).tls();
@@ -115,7 +121,7 @@ public final class Channels {
      *
      * @throws UnknownHostException if the host has no address
      */
-    public static SocketAddress address(URI endpoint) throws UnknownHostException {
+    static SocketAddress address(URI endpoint) throws UnknownHostException {
         var url = url(endpoint);
         if (url.unix()) return UnixDomainSocketAddress.of(url.host());
         var address = new InetSocketAddress(url.host(), url.port());

@@ -6,12 +6,16 @@ import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.ServerUrl;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.AuthenticateResponse;
+import io.actd.protocol.extension.ExtensionGrpc;
+import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status.Code;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -203,23 +207,68 @@ public final class RpcClient implements AutoCloseable {
     private ManagedChannel channel() {
         if (channel == null) {
             connect(endpoint -> Optional.empty());
-            if (token == null && !settings.user.isEmpty()) login();
+            login();
         }
         return Objects.requireNonNull(channel);
     }
 
-    /**
-     * Exchanges the user's password for a token. Like etcdctl, tolerates a server that has authentication disabled
-     * (spec CT-3).
-     */
     private void login() {
+        if (!needsLogin()) return;
         var request = AuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
         try {
             token = call(AuthGrpc.getAuthenticateMethod(), request.build()).getToken();
         } catch (RpcException e) {
-            if (e.is(EtcdError.AUTH_NOT_ENABLED)) return;
+            if (isAuthDisabled(e)) return;
             close();
             channel = null; // so that the next call logs in again, instead of going out without a token
+            throw new AuthenticationException(e);
+        }
+    }
+
+    private boolean needsLogin() {
+        return token == null && !settings.user.isEmpty();
+    }
+
+    /** Like etcdctl, a login tolerates a server that has authentication disabled (spec CT-3). */
+    private static boolean isAuthDisabled(RpcException failure) {
+        return failure.is(EtcdError.AUTH_NOT_ENABLED);
+    }
+
+    /**
+     * Calls ClusterStatus or Diagnose on a new connection, and needs no quorum, not even to log in. A member that has
+     * had no leader since its start closes HTTP/2 connections (ADR 21). It knows least, so it is asked over HTTP/1.1
+     * only if no endpoint serves clients. Fails like {@link #call}.
+     */
+    public static <Q, R> R callWithoutQuorum(Settings settings, MethodDescriptor<Q, R> method, Q request) {
+        try (var client = new RpcClient(settings)) {
+            var response = client.connect(endpoint -> client.callOverHttp1(endpoint, method, request));
+            if (response.isPresent()) return response.get();
+            client.token = client.statusToken(login -> client.call(ExtensionGrpc.getStatusAuthenticateMethod(), login));
+            return client.call(method, request);
+        }
+    }
+
+    private <Q, R> Optional<R> callOverHttp1(URI endpoint, MethodDescriptor<Q, R> method, Q request) {
+        var http = new Http1Client(endpoint, settings);
+        try {
+            var statusToken = statusToken(login -> http.call(ExtensionGrpc.getStatusAuthenticateMethod(), login, null));
+            return Optional.of(http.call(method, request, statusToken));
+        } catch (UncheckedIOException e) {
+            // The port needs TLS, or the member has found a leader. The next attempt with HTTP/2 shows which.
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the token for {@link #callWithoutQuorum}, or null if it needs none. */
+    private @Nullable String statusToken(Function<StatusAuthenticateRequest, AuthenticateResponse> exchange) {
+        if (!needsLogin()) return token;
+        var request =
+                StatusAuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
+        try {
+            return exchange.apply(request.build()).getToken();
+        } catch (RpcException e) {
+            if (isAuthDisabled(e)) return null;
+            if (e.code() == Code.UNIMPLEMENTED) throw e; // the server is etcd
             throw new AuthenticationException(e);
         }
     }
@@ -245,7 +294,7 @@ public final class RpcClient implements AutoCloseable {
      * @return the first result of the fallback; empty if the client is connected
      * @throws RpcException if no endpoint is reachable, or the thread is interrupted
      */
-    public <T> Optional<T> connect(Function<URI, Optional<T>> fallback) {
+    private <T> Optional<T> connect(Function<URI, Optional<T>> fallback) {
         try {
             return connectInterruptibly(fallback);
         } catch (InterruptedException e) {

@@ -1,19 +1,22 @@
 package io.actd.grpc.client;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Pem;
 import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.x509.CaTrustManager;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.DelegatingSslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
-import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificate null for none; requires {@code key}
  * @param skipVerify whether to skip verification of servers
  */
+@ExtensionApi
 public record TlsOptions(
         @Nullable Path caFile,
         @Nullable Path certificate,
@@ -66,13 +70,27 @@ public record TlsOptions(
                 GrpcSslContexts.configure(builder(), SslProvider.JDK).build());
     }
 
-    /** Like {@link #context}, but leaves the choice of the application protocol to the caller. */
-    public SslContextBuilder builder() throws IOException {
+    /** Like {@link #context}, for the JDK's clients of HTTP/1.1. */
+    public SSLContext jdkContext() throws IOException {
+        return ((JdkSslContext) builder().build()).context();
+    }
+
+    /** Like {@link #context}, for one connection of {@link Sockets}. The engine sends and verifies the host's name. */
+    SSLEngine engine(String host, int port, Sockets.Protocol protocol) throws IOException {
+        var context = protocol == Sockets.Protocol.HTTP_2 ? context() : ServerNameContext.wrap(builder().build());
+        var engine = context.newEngine(ByteBufAllocator.DEFAULT, host, port);
+        var parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(parameters);
+        return engine;
+    }
+
+    private SslContextBuilder builder() throws IOException {
         var builder = SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK)
                 .sessionTimeout(CaTrustManager.CLIENT_SESSION_SECONDS);
         try {
-            if (skipVerify) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            if (skipVerify) builder.trustManager(TrustingManager.INSTANCE);
             else builder.trustManager(new CaTrustManager(caFile == null ? List.of() : Pem.certificates(caFile)));
             if (certificate != null && key != null) {
                 var chain = Pem.certificates(certificate);

@@ -11,7 +11,6 @@ import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.x509.CaTrustManager;
 import io.actd.testkit.Polling;
-import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,7 +112,7 @@ class ResumedSessionTest {
             var peer = member(own, caFile(leaf.top()), version, TlsSettings.Provider.JDK);
             links.add(new Link("to a peer, " + version, () -> peer.client("localhost", 1), server::server));
             var options = new TlsOptions(caFile(leaf.top()), caFile(own), own.writeKey(dir.resolve("own.key")), false);
-            var tool = ((JdkSslContext) options.builder().build()).context();
+            var tool = options.jdkContext();
             links.add(new Link("tool, " + version, () -> clientOf(tool), server::server));
         }
         return links;

@@ -5,7 +5,6 @@ import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.GoJson;
 import io.actd.extensions.api.tool.PointInTime;
-import io.actd.extensions.api.tool.StatusClient;
 import io.actd.extensions.api.tool.Table;
 import io.actd.extensions.doctor.Diagnosis;
 import io.actd.grpc.client.RpcClient;
@@ -77,7 +76,8 @@ public final class DoctorCommand extends ClientCommand {
     }
 
     private static DiagnoseResponse diagnose(RpcClient.Settings settings) {
-        return new StatusClient(settings).call(ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance());
+        return RpcClient.callWithoutQuorum(
+                    settings, ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance());
     }
 
     /** A server without the method is etcd. That is an error of the operator, and not a finding about the cluster. */

@@ -4,7 +4,6 @@ import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.GoText;
-import io.actd.extensions.api.tool.StatusClient;
 import io.actd.extensions.api.tool.Table;
 import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.extension.ClusterStatusRequest;
@@ -59,8 +58,8 @@ public final class ClusterCommands extends CommandGroup {
             requireArgs(0, 0, "cluster status takes no arguments");
             requireFormat("simple", "table", "json");
             if (changes < 0) throw badArguments("--changes must not be negative");
-            var status = new StatusClient(flags().settings())
-                    .call(ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance());
+            var status = RpcClient.callWithoutQuorum(
+                    flags().settings(), ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance());
             var report = new ClusterReport(status, changes);
             if (format().equals("json")) println(report.json());
             else print(report.text(format().equals("table") ? Table::toString : Table::toPlainString));

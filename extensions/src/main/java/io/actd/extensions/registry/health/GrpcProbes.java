@@ -2,28 +2,20 @@ package io.actd.extensions.registry.health;
 
 import com.google.common.net.HostAndPort;
 import io.actd.extensions.registry.health.Probe.Result;
-import io.actd.protocol.ServerNames;
+import io.actd.grpc.client.TlsOptions;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
 import io.actd.protocol.health.HealthGrpc;
-import io.actd.protocol.x509.CaTrustManager;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.DelegatingSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
-import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 
 /**
  * Probes of the standard gRPC health service, each on a new channel that closes with its result. Confined to the event
@@ -39,7 +31,7 @@ final class GrpcProbes {
      * Starts a gRPC health check, which passes if the service is SERVING. A channel to a socket address uses neither a
      * resolver nor a proxy.
      */
-    void check(Probe probe, InetSocketAddress address, CompletableFuture<Result> result) throws SSLException {
+    void check(Probe probe, InetSocketAddress address, CompletableFuture<Result> result) throws IOException {
         var builder = NettyChannelBuilder.forAddress(address)
                 .overrideAuthority(
                         HostAndPort.fromParts(probe.serverName(), probe.target().getPort())
@@ -49,7 +41,7 @@ final class GrpcProbes {
                 .disableRetry()
                 .directExecutor();
         if (probe.tls() == Probe.Tls.OFF) builder.usePlaintext();
-        else builder.sslContext(withServerName(probe));
+        else builder.sslContext(context(probe.tls()));
         var channel = builder.build();
         result.whenComplete((any, cancelled) -> channel.shutdownNow());
         var request = HealthCheckRequest.newBuilder().setService(probe.resource());
@@ -76,27 +68,12 @@ final class GrpcProbes {
         });
     }
 
-    private SslContext withServerName(Probe probe) throws SSLException {
-        return new DelegatingSslContext(context(probe.tls())) {
-            @Override
-            protected void initEngine(SSLEngine engine) {
-                ServerNames.indicate(engine);
-            }
-        };
-    }
-
-    private SslContext context(Probe.Tls tls) throws SSLException {
-        if (!contexts.containsKey(tls)) {
-            // BoringSSL, gRPC's default, supports fewer types of keys.
-            var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-            if (tls == Probe.Tls.VERIFIED) {
-                builder.trustManager(new CaTrustManager(List.of()))
-                        .sessionTimeout(CaTrustManager.CLIENT_SESSION_SECONDS);
-            } else {
-                builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            }
-            contexts.put(tls, builder.build());
+    private SslContext context(Probe.Tls tls) throws IOException {
+        var context = contexts.get(tls);
+        if (context == null) {
+            context = new TlsOptions(null, null, null, tls != Probe.Tls.VERIFIED).context();
+            contexts.put(tls, context);
         }
-        return contexts.get(tls);
+        return context;
     }
 }

@@ -8,6 +8,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -23,7 +24,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLException;
 
 /**
  * Runs probes, only against the allowed networks. A probe resolves its host once and connects to the address that was
@@ -125,7 +125,7 @@ final class Prober implements AutoCloseable {
                 case HTTP -> sockets.http(probe, socket, result, atTimeout);
                 case GRPC -> grpc.check(probe, socket, result);
             }
-        } catch (SSLException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             result.complete(SocketProbes.failure(e));
         }
     }

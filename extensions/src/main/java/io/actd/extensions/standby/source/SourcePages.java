@@ -2,7 +2,6 @@ package io.actd.extensions.standby.source;
 
 import com.google.common.io.ByteStreams;
 import io.actd.grpc.client.TlsOptions;
-import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -66,8 +65,7 @@ record SourcePages(TlsOptions tls) {
     private HttpURLConnection prepare(URI page) throws IOException {
         var http = (HttpURLConnection) page.toURL().openConnection(Proxy.NO_PROXY);
         if (http instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(
-                    ((JdkSslContext) tls.builder().build()).context().getSocketFactory());
+            https.setSSLSocketFactory(tls.jdkContext().getSocketFactory());
         }
         http.setInstanceFollowRedirects(false);
         http.setRequestProperty("Connection", "close");

@@ -3,35 +3,31 @@ package io.actd.extensions.standby.source;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.grpc.client.Channels;
+import io.actd.grpc.client.Sockets;
 import io.actd.grpc.client.TlsOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
-import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2DataFrame;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2DataFrame;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameCodec;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameCodecBuilder;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2HeadersFrame;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2MultiplexHandler;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2StreamChannel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
+import io.netty.handler.codec.http2.Http2DataFrame;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameCodec;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +50,7 @@ final class StreamConnection implements SourceTransport.Connection {
     private static final int MAX_READ_BYTES = 256 << 10;
 
     private final URI member;
-    private final EventLoop loop = Channels.EVENT_LOOP.next();
+    private final EventLoop loop = Sockets.EVENT_LOOP;
     private final Http2FrameCodec codec = Http2FrameCodecBuilder.forClient()
             .initialSettings(Http2Settings.defaultSettings().pushEnabled(false))
             .gracefulShutdownTimeoutMillis(0)
@@ -67,29 +63,16 @@ final class StreamConnection implements SourceTransport.Connection {
         this.connected = CompletableFuture.supplyAsync(() -> connect(tls), GrpcTransport.BLOCKING);
     }
 
-    private Channel connect(TlsOptions options) {
+    private Channel connect(TlsOptions tls) {
         try {
-            var tls = Channels.usesTls(member) ? options.context() : null;
-            var address = (InetSocketAddress) Channels.address(member);
-            var initializer = new ChannelInitializer<Channel>() {
-                @Override
-                protected void initChannel(Channel channel) {
-                    if (tls != null) {
-                        var handler = tls.newHandler(channel.alloc(), address.getHostString(), address.getPort());
-                        var parameters = handler.engine().getSSLParameters();
-                        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-                        handler.engine().setSSLParameters(parameters);
-                        channel.pipeline().addLast(handler);
-                    }
-                    channel.pipeline().addLast(codec, new Http2MultiplexHandler(new Discarder()), new Discarder());
-                }
-            };
-            var connecting = new Bootstrap()
-                    .group(loop)
-                    .channel(NioSocketChannel.class)
-                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Connector.TIMEOUT.toMillis())
-                    .handler(initializer)
-                    .connect(address)
+            var connecting = Sockets.connect(
+                            member,
+                            tls,
+                            Sockets.Protocol.HTTP_2,
+                            Connector.TIMEOUT,
+                            codec,
+                            new Http2MultiplexHandler(new Discarder()),
+                            new Discarder())
                     .awaitUninterruptibly();
             if (!connecting.isSuccess()) throw Connector.notSent(member, connecting.cause());
             // Only the windows of the streams limit the source, so that one that waits does not block the others.

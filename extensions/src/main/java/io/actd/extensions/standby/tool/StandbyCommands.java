@@ -5,7 +5,7 @@ import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.GoJson;
 import io.actd.extensions.api.tool.PointInTime;
-import io.actd.extensions.api.tool.StatusClient;
+import io.actd.grpc.client.RpcClient;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ClusterStatusResponse;
@@ -41,8 +41,8 @@ public final class StandbyCommands extends CommandGroup {
         protected void run() {
             requireArgs(0, 0, "standby status takes no arguments");
             requireFormat("simple", "json");
-            var cluster = new StatusClient(flags().settings())
-                    .call(ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance());
+            var cluster = RpcClient.callWithoutQuorum(
+                    flags().settings(), ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance());
             if (!cluster.hasStandby()) throw CommandException.error(EtcdError.NOT_A_STANDBY.text());
             var status = cluster.getStandby();
             var state = status.getState();

@@ -1,35 +1,26 @@
-package io.actd.extensions.api.tool;
+package io.actd.grpc.client;
 
 import com.google.protobuf.ByteString;
-import io.actd.grpc.client.Channels;
-import io.actd.grpc.client.RpcClient;
-import io.actd.grpc.client.RpcException;
-import io.actd.protocol.ServerNames;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.Status.Code;
-import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioDomainSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpResponse;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpClientCodec;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpVersion;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLDecoder;
-import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +36,7 @@ record Http1Client(URI endpoint, RpcClient.Settings settings) {
     private static final int PREFIX_BYTES = 5;
 
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
+    private static final Duration TCP_TIMEOUT = Duration.ofSeconds(30);
 
     /** @param fields the headers and the trailers */
     private record Response(HttpHeaders fields, ByteString body) {}
@@ -52,11 +44,11 @@ record Http1Client(URI endpoint, RpcClient.Settings settings) {
     /**
      * Calls a method, and waits for its response.
      *
-     * @param token empty for none
+     * @param token null for none
      * @throws RpcException if the call fails or times out
      * @throws UncheckedIOException if the connection fails, or if the server does not respond with gRPC
      */
-    <Q, R> R call(MethodDescriptor<Q, R> method, Q request, String token) {
+    <Q, R> R call(MethodDescriptor<Q, R> method, Q request, @Nullable String token) {
         try {
             var message = method.streamRequest(request).readAllBytes();
             var response = send(post("/" + method.getFullMethodName(), message, token));
@@ -73,35 +65,29 @@ record Http1Client(URI endpoint, RpcClient.Settings settings) {
         }
     }
 
-    private FullHttpRequest post(String path, byte[] message, String token) {
+    private FullHttpRequest post(String path, byte[] message, @Nullable String token) {
         var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, path);
         request.content().writeBoolean(false).writeInt(message.length).writeBytes(message);
         request.headers()
-                .set("host", host())
+                .set("host", Channels.serverName(endpoint))
                 .set("user-agent", "actdctl")
                 .set("te", "trailers")
                 .set("content-type", "application/grpc")
                 .set("content-length", request.content().readableBytes());
-        if (!token.isEmpty()) request.headers().set("token", token);
+        if (token != null && !token.isEmpty()) request.headers().set("token", token);
         return request;
     }
 
-    private String host() {
-        var url = Channels.url(endpoint);
-        return url.unix() ? "localhost" : url.host();
-    }
-
     private Response send(FullHttpRequest request) throws IOException {
-        var address = Channels.address(endpoint);
-        var exchange = new Exchange(request, Channels.usesTls(endpoint) ? tlsHandler() : null);
-        var channel = new Bootstrap()
-                .group(Channels.EVENT_LOOP)
-                .channel(
-                        address instanceof UnixDomainSocketAddress
-                                ? NioDomainSocketChannel.class
-                                : NioSocketChannel.class)
-                .handler(exchange)
-                .connect(address)
+        var exchange = new Exchange(request);
+        var channel = Sockets.connect(
+                        endpoint,
+                        settings.tls(),
+                        Sockets.Protocol.HTTP_1,
+                        TCP_TIMEOUT,
+                        new HttpClientCodec(),
+                        new HttpObjectAggregator(MAX_RESPONSE_BYTES),
+                        exchange)
                 .channel();
         channel.closeFuture().addListener(closed -> exchange.response.completeExceptionally(new EOFException()));
         long timeoutNanos = settings.callTimeout().isZero()
@@ -120,32 +106,13 @@ record Http1Client(URI endpoint, RpcClient.Settings settings) {
         }
     }
 
-    private SslHandler tlsHandler() throws IOException {
-        var handler = settings.tls()
-                .builder()
-                .endpointIdentificationAlgorithm("HTTPS")
-                .build()
-                .newHandler(
-                        ByteBufAllocator.DEFAULT, host(), Channels.url(endpoint).port());
-        ServerNames.indicate(handler.engine());
-        return handler;
-    }
-
     /** Sends one request as soon as its channel is connected, and receives the response. */
     private static final class Exchange extends SimpleChannelInboundHandler<FullHttpResponse> {
         final CompletableFuture<Response> response = new CompletableFuture<>();
         private final FullHttpRequest request;
-        private final @Nullable SslHandler tls;
 
-        Exchange(FullHttpRequest request, @Nullable SslHandler tls) {
+        Exchange(FullHttpRequest request) {
             this.request = request;
-            this.tls = tls;
-        }
-
-        @Override
-        public void handlerAdded(ChannelHandlerContext context) {
-            context.pipeline().addFirst(new HttpClientCodec(), new HttpObjectAggregator(MAX_RESPONSE_BYTES));
-            if (tls != null) context.pipeline().addFirst(tls);
         }
 
         @Override
