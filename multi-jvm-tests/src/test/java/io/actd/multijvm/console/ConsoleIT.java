@@ -10,9 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Members;
 import io.actd.testkit.InstanceValues;
-import io.actd.testkit.MemberFlags;
 import java.io.FileFilter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,12 +37,10 @@ class ConsoleIT extends ConsoleTestBase {
     private static final String LONG_NAME = "payments-reconciliation-worker-7d9f8b6c5d-x2x9q";
 
     @BeforeAll
-    static void startMember() {
-        var config = servers.configure(ServerUnderTest.ACTD);
-        var flags = MemberFlags.managed(List.of("m1"), List.of(config.peerUrl()), servers.newDirectory());
-        member = servers.launch(
-                        config.in("", "m1", flags.toArray(String[]::new)).with("--zone=zone-m1"))
-                .awaitReady();
+    static void startMember() throws IOException {
+        var secret = Files.writeString(servers.newDirectory().resolve("secret"), "s".repeat(36));
+        member = Members.start(servers, 1, "--voters=3", "--peer-secret-file=" + secret, "--zone=zone-m1")
+                .member(0);
     }
 
     @Test
@@ -54,7 +51,7 @@ class ConsoleIT extends ConsoleTestBase {
 
         browser.sees("#health", "m1 leads, 1 of 1", "no voter may fail");
         browser.sees("#members tr", "m1 this one", "zone-m1");
-        browser.sees("#events tr", "configure", "voters=1");
+        browser.sees("#events tr", "configure", "voters=3");
         call(
                 "actd/membership/set",
                 "{'settings':{'voter_grace_millis':600000,'replica_grace_millis':3600000,'paused':true}}");
