@@ -152,7 +152,7 @@ class AuctionServiceIT {
 
     @Test
     @Timeout(1200)
-    void updatedKilledPartitionedScaledAndRestarted_eachBidCountsOnce() throws Exception {
+    void updatedKilledScaledPartitionedAndRestarted_eachBidCountsOnce() throws Exception {
         startThreeNodes();
         var endpoints = IntStream.rangeClosed(1, 3).mapToObj(this::memberUrl).toArray(String[]::new);
         try (var store = Store.connect(Settings.of(endpoints).withTimeout(TIMEOUT))) {
@@ -172,11 +172,6 @@ class AuctionServiceIT {
             awaitMoreBids();
             start(killed);
 
-            int isolated = oldestNode();
-            makeLeader(store, isolated);
-            isolateUntilItExits(isolated);
-            start(isolated);
-
             int[] added = IntStream.rangeClosed(4, MAX_NODES).toArray();
             start(added);
             assertEquals(
@@ -184,11 +179,14 @@ class AuctionServiceIT {
                     store.cluster().members().stream()
                             .collect(Collectors.partitioningBy(member -> member.learner(), Collectors.counting())));
             stop(added);
-            awaitMoreBids();
+
+            int isolated = oldestNode();
+            makeLeader(store, isolated);
+            isolateUntilItExits(isolated);
             bidding = false;
             bidders.forEach(CompletableFuture::join);
 
-            kill(1, 2, 3);
+            kill(IntStream.rangeClosed(1, 3).filter(node -> node != isolated).toArray());
             var script = startThreeNodes();
             assertAuctionsComeBack(script);
             assertEachBidIsCountedOnce(store);
@@ -340,6 +338,8 @@ class AuctionServiceIT {
                 nodeHost,
                 "ACTD_JAVA_HOME",
                 System.getProperty("java.home"),
+                "JDK_JAVA_OPTIONS",
+                MavenProjects.JVM_OPTIONS,
                 "ACTD_NO_REBUILD",
                 "1");
         scripts.add(new ExternalMember(command, environment, logs.resolve("output")));

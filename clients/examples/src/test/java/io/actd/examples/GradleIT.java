@@ -32,7 +32,7 @@ class GradleIT {
         var examples = blocks(PAGES, "java");
         var documented = "plugins { id('application') }\n" + take(blocks(PAGES, "groovy"), "actd-junit5");
         projects.write("settings.gradle", "include('junit5', 'embedded', 'pekko')");
-        projects.write("gradle.properties", "org.gradle.jvmargs=-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+        projects.write("gradle.properties", "org.gradle.jvmargs=-Xmx512m " + MavenProjects.JVM_OPTIONS);
         projects.write("junit5/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
         // x86_64 is the name of this architecture on macOS. With it, the members need a library that actd-junit5 lacks.
         var rocksDb = "dependencies { testRuntimeOnly('org.rocksdb:rocksdbjni:%s') }\n"

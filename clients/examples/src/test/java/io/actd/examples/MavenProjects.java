@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  */
 final class MavenProjects {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    static final String JVM_OPTIONS = System.getProperty("consumer.jvm.options");
     private static final String VERSION = System.getProperty("actd.version");
     private static final String JAVA_HOME = System.getProperty("java.home");
-    private static final String JVM_OPTIONS = System.getProperty("consumer.jvm.options");
 
     private final Path dir;
     private final List<String> names = new ArrayList<>();
