@@ -90,12 +90,17 @@ class EmbeddedStoreIT extends EmbeddedStoreTestBase {
     }
 
     @Test
-    void memberIsDrained_nodeContinuesAsAClient() throws Exception {
+    void fourthNodeIsAReplicaAndAMemberIsDrained_itsNodeContinuesAsAClient() throws Exception {
         var second = start(2, "");
         ActorSystem[] all = {start(1, ""), second, start(3, ""), start(4, "")};
         formCluster(all);
         awaitReady(all);
         var cluster = ActdStore.get(all[0]).store().cluster();
+        await("three voters and a replica", () -> {
+            var members = cluster.members();
+            return members.size() == 4
+                    && members.stream().filter(member -> member.learner()).count() == 1;
+        });
         cluster.removeMember(cluster.status("http://127.0.0.2:" + ports[1]).memberId());
         awaitLog("this node continues as a client");
         awaitReady(second);
