@@ -111,7 +111,10 @@ class CleanupIT {
     @Test
     void severalPagesOfDifferentTags_areAllDeleted() throws Exception {
         var ledger = Ledger.of(system, "p");
-        for (int i = 0; i < 1100; i++) write(ledger, "e", "all", "t" + i);
+        for (int first = 0; first < 1100; first += 20) {
+            var events = IntStream.range(first, first + 20).mapToObj(i -> new Tagged("e", Set.of("all", "t" + i)));
+            assertEquals(first + 20L, Ledger.<Long>ask(ledger, new Ledger.Write(events.toList())));
+        }
         for (int i = 0; i < 3; i++) {
             var padding = i + "x".repeat(10_000);
             write(ledger, "e", IntStream.range(0, 40).mapToObj(n -> n + padding).toArray(String[]::new));
