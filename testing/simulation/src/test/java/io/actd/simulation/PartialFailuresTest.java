@@ -19,11 +19,14 @@ import io.actd.simulation.cluster.Host.ExitCause;
 import io.actd.simulation.cluster.NetworkFaults;
 import io.actd.simulation.cluster.RpcRequest;
 import io.actd.simulation.cluster.SimulatedNetwork.Link;
+import io.actd.testkit.TestSize;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -31,11 +34,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks in virtual time how long the clients of healthy members wait, and how often the leader changes, if members die
  * or are slow (ADR 26). The election timeout is one second. Each election takes one term, unless the vote is split.
+ *
+ * <p>The small size tries every kind of slowness on the leader, and a sample of them in the other situations.
  */
 @Tag("slow")
 class PartialFailuresTest {
@@ -65,6 +71,9 @@ class PartialFailuresTest {
         }
     }
 
+    /** A follower whose applier hangs refuses calls. */
+    private static final Set<Slowness> STILL_SERVING = EnumSet.complementOf(EnumSet.of(Slowness.APPLY_HANGS));
+
     private OperatedCluster cluster;
     private long firstTerm;
 
@@ -92,7 +101,7 @@ class PartialFailuresTest {
     @ValueSource(ints = {3, 5})
     void leaderDiesWhileItReplicates_voteIsNotSplit(int voters) {
         start(voters);
-        for (int kills = 1; kills <= 8; kills++) {
+        for (int kills = 1; kills <= TestSize.of(voters - 1, 8); kills++) {
             var leader = cluster.leader();
             var lagging = new Link(
                     leader.address(),
@@ -175,8 +184,12 @@ class PartialFailuresTest {
         assertEquals(4, ((LeaseKeepAliveResponse) renewed).getTTL());
     }
 
+    static Set<Slowness> slownessOfServingFollower() {
+        return TestSize.of(EnumSet.of(Slowness.CPU), STILL_SERVING);
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"CPU", "WAL", "FLUSH_HANGS", "LINKS"})
+    @MethodSource("slownessOfServingFollower")
     void slowFollower_servesItsOwnClients(Slowness slowness) {
         start(3);
         var slow = cluster.followers().subList(0, 1);
@@ -249,8 +262,12 @@ class PartialFailuresTest {
         assertOneHandover(slowness, List.of(cluster.leader()));
     }
 
+    static Set<Slowness> slownessOfLeaderAndFollower() {
+        return TestSize.of(EnumSet.of(Slowness.WAL), EnumSet.allOf(Slowness.class));
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("slownessOfLeaderAndFollower")
     void slowLeaderAndFollower_healthyVoterTakesOver(Slowness slowness) {
         start(5);
         assertOneHandover(
@@ -266,8 +283,12 @@ class PartialFailuresTest {
         assertEquals(1, elections());
     }
 
+    static Set<Slowness> slownessOfOneFollower() {
+        return TestSize.of(EnumSet.of(Slowness.APPLY_HANGS, Slowness.LINKS), EnumSet.allOf(Slowness.class));
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("slownessOfOneFollower")
     void slowFollower_nobodyElseWaits(Slowness slowness) {
         start(3);
         var slow = cluster.followers().subList(0, 1);
@@ -277,15 +298,23 @@ class PartialFailuresTest {
         assertEquals(0, elections());
     }
 
+    static Set<Slowness> slownessOfMajority() {
+        return TestSize.of(EnumSet.of(Slowness.WAL), STILL_SERVING);
+    }
+
     @ParameterizedTest
-    @EnumSource(names = "APPLY_HANGS", mode = EnumSource.Mode.EXCLUDE) // such followers refuse calls
+    @MethodSource("slownessOfMajority")
     void slowMajorityOfFollowers_nothingMoves(Slowness slowness) {
         start(3);
         assertNothingMoves(slowness, cluster.followers(), 15);
     }
 
+    static Set<Slowness> slownessOfAllMembers() {
+        return TestSize.of(EnumSet.of(Slowness.CPU, Slowness.FLUSH_HANGS), EnumSet.allOf(Slowness.class));
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("slownessOfAllMembers")
     void allMembersSlow_nothingMoves(Slowness slowness) {
         start(3);
         assertNothingMoves(slowness, cluster.hosts, slowness == Slowness.CPU ? 200 : 20);
@@ -365,8 +394,12 @@ class PartialFailuresTest {
         assertEquals(8, elections());
     }
 
+    static Set<Slowness> slownessOfPreferredZone() {
+        return TestSize.of(EnumSet.of(Slowness.APPLY_HANGS), EnumSet.allOf(Slowness.class));
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("slownessOfPreferredZone")
     void preferredZoneIsSlow_leadershipReturnsOnlyAfterItRecovers(Slowness slowness) {
         start(3, true, "preferred");
         var preferred = cluster.hosts.getFirst();

@@ -14,6 +14,7 @@ import io.actd.testkit.TestSize;
 import io.actd.testkit.fault.Fault;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
@@ -28,14 +29,16 @@ import org.junit.jupiter.api.Test;
  * smaller simulation.
  */
 class SimulationTest {
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", TestSize.of(9, 240));
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", TestSize.of(3, 240));
     /** The number of seeds that are run twice; {@code testing/soak} does it with 2400. */
     private static final int TWICE = Integer.getInteger("simulation.twice", TestSize.of(1, 24));
 
-    private static final int NEW_SEEDS = TestSize.of(10, 100);
+    private static final int NEW_SEEDS = TestSize.of(2, 100);
     private static final Duration SHORT_LOAD = Duration.ofSeconds(15);
 
-    /** What the additional clients of the first nine seeds must achieve. */
+    private static final int MAX_SEEDS_FOR_CLIENT_EVENTS = 9;
+
+    /** What the additional clients of the first seeds must achieve. */
     private static final List<CoverageEvent> CLIENT_EVENTS = List.of(
             CoverageEvent.CALL_SHED,
             CoverageEvent.CALL_QUEUED,
@@ -80,12 +83,12 @@ class SimulationTest {
             Plan.mixed(
                     3016551,
                     3), // ManualJoinTest: a disk rolled back to before it joined waited forever to be registered
-            Plan.managed(100198), // a bug of the checker: one of three voters was replaced while five were wanted
             Plan.managed(102256), // LogInvariantsTest: an acknowledgement was sent after its entries were overwritten
-            Plan.mixed(102997, 1), // a bug of the simulation: the engine forgot the error of a compaction
-            Plan.mixed(217011, 1), // a bug of the simulation: one of two voters lost its disk identity
             Plan.mixed(3004527, 3), // LessorLeadershipTest: a checkpoint outlasted a renewal
             Plan.mixed(3014882, 3), // LivenessCheckerTest: the leader had the lasting fault, and crashed late
+            Plan.managed(100198), // a bug of the checker: one of three voters was replaced while five were wanted
+            Plan.mixed(102997, 1), // a bug of the simulation: the engine forgot the error of a compaction
+            Plan.mixed(217011, 1), // a bug of the simulation: one of two voters lost its disk identity
             Plan.mixed(
                     9230,
                     3)); // a bug of the simulation: a call still in flight at the end was missing from the history
@@ -94,7 +97,7 @@ class SimulationTest {
     @Tag("slow")
     @Test
     void regressionSeeds_violateNoInvariant() {
-        var plans = REGRESSIONS.reversed().subList(0, TestSize.of(8, REGRESSIONS.size()));
+        var plans = REGRESSIONS.reversed().subList(0, TestSize.of(4, REGRESSIONS.size()));
         assertNoneFailed(run(plans.iterator(), false));
     }
 
@@ -143,7 +146,7 @@ class SimulationTest {
         System.out.println("simulation: " + summary.summary((System.nanoTime() - startNanos) / 1e9));
         assertNoneFailed(summary);
         assertEquals(SEEDS, summary.seeds());
-        for (var event : CLIENT_EVENTS) assertTrue(summary.times(event) > 0, event + " never occurred");
+        assertClientEventsOccur(summary);
         if (SEEDS < ALL_FAULTS) return;
         // Only a scenario violates the assumption of bootstrapping, and no plan has the kinds after that one.
         assertEquals(
@@ -151,6 +154,18 @@ class SimulationTest {
                 summary.faultsByKind().keySet());
         assertEquals(Set.copyOf(Nemesis.FAILPOINTS), summary.crashes().keySet());
         assertTrue(summary.virtualSeconds() >= 2 * 86_400, "two days: " + summary.virtualSeconds());
+    }
+
+    /** Runs further seeds while an event is missing. */
+    private static void assertClientEventsOccur(RunSummary firstSeeds) {
+        var missing = new ArrayList<>(CLIENT_EVENTS);
+        missing.removeIf(event -> firstSeeds.times(event) > 0);
+        for (int seed = SEEDS + 1; seed <= MAX_SEEDS_FOR_CLIENT_EVENTS && !missing.isEmpty(); seed++) {
+            var summary = run(seeds(seed, seed), false);
+            assertNoneFailed(summary);
+            missing.removeIf(event -> summary.times(event) > 0);
+        }
+        assertEquals(List.of(), missing, "events that never occurred");
     }
 
     @Test

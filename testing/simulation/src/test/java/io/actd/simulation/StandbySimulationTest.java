@@ -53,13 +53,18 @@ class StandbySimulationTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("probe");
     private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
 
+    /** With seed 3, the source and the standby have three members each. */
+    private static final long FIRST_FIXED_SEED = TestSize.of(3, 1);
+
     static LongStream seeds() {
         var only = Long.getLong("simulation.seed");
         if (only != null) return LongStream.of(only);
-        int count = Integer.getInteger("simulation.seeds", TestSize.of(8, 300));
+        int count = Integer.getInteger("simulation.seeds", TestSize.of(2, 300));
         long first = new Random().nextLong(1_000_000_000);
         System.out.println("new seeds of StandbySimulationTest: " + count / 2 + " from " + first);
-        return LongStream.concat(LongStream.rangeClosed(1, count / 2), LongStream.range(first, first + count / 2));
+        return LongStream.concat(
+                LongStream.range(FIRST_FIXED_SEED, FIRST_FIXED_SEED + count / 2),
+                LongStream.range(first, first + count / 2));
     }
 
     @Tag("slow")

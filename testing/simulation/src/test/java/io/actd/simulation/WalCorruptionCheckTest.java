@@ -3,13 +3,14 @@ package io.actd.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.testkit.TestSize;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Truncates a WAL of 4 KiB at every byte, and flips each of its bits (track record D12, D15). */
+/** Truncates a WAL at every byte, and flips each of its bits (track record D12, D15). */
 class WalCorruptionCheckTest {
-    private static final int BYTES = 4 << 10;
+    private static final int BYTES = TestSize.of(2, 4) << 10;
 
     private final WalCorruptionCheck check = new WalCorruptionCheck(1, BYTES);
 

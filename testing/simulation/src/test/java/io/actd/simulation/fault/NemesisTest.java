@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.simulation.Plan;
 import io.actd.simulation.Simulation;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.fault.Fault.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,7 +132,7 @@ class NemesisTest {
     void flippedBitOfOnlyMember_isRepaired() {
         var flip = new PlannedFault(AT, Kind.FLIPPED_BIT, 0, 0, 0);
         int rejectedStarts = 0;
-        for (int seed = 1; seed <= 8; seed++) {
+        for (int seed = 1; seed <= 8 && rejectedStarts < TestSize.of(2, 8); seed++) {
             var report =
                     Simulation.run(Plan.mixed(seed, 1).withFaults(List.of(flip)).withLoad(LOAD));
             assertEquals(List.of(), report.violations());

@@ -4,13 +4,12 @@ import static io.actd.simulation.scenario.TimedScenario.LEADER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.simulation.Report;
 import io.actd.simulation.Simulation;
 import io.actd.simulation.client.Workload.Mix;
 import io.actd.simulation.scenario.TimedScenario.Step;
 import io.actd.testkit.fault.Fault.Kind;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FailoverTimeTest {
     private static final int SYNC_MILLIS = 2_000;
 
-    /** The median of three seeds counts, because a split vote costs a further election. */
+    /** Two of three seeds must keep the limit, because a split vote costs a further election. */
     @ParameterizedTest
     @CsvSource({
         "OFF, 1200",
@@ -44,20 +43,15 @@ class FailoverTimeTest {
         if (kind == Kind.MOVE_LEADER) scenario.once(new Step(4_000, kind, 0), new Step(6_000, kind, 1));
         else scenario.once(new Step(4_000, kind, LEADER, 5_000, kind == Kind.SLOW_DISK ? SYNC_MILLIS : 0));
 
-        var reports = LongStream.rangeClosed(1, 3)
-                .mapToObj(scenario::plan)
-                .map(Simulation::run)
-                .toList();
-
-        for (var report : reports) {
+        var outages = new ArrayList<Long>();
+        int withinLimit = 0;
+        for (int seed = 1; seed <= 3 && withinLimit < 2; seed++) {
+            var report = Simulation.run(scenario.plan(seed));
             assertEquals(List.of(), report.violations());
             assertTrue(report.faults().containsKey(kind), "the fault had no effect");
+            outages.add(report.longestOutageNanos() / 1_000_000);
+            if (outages.getLast() <= limitMillis) withinLimit++;
         }
-        var outages = reports.stream()
-                .map(Report::longestOutageNanos)
-                .map(nanos -> nanos / 1_000_000)
-                .sorted()
-                .toList();
-        assertTrue(outages.get(1) <= limitMillis, "milliseconds without a put: " + outages);
+        assertEquals(2, withinLimit, "milliseconds without a put: " + outages);
     }
 }

@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -40,6 +42,7 @@ class TimedScenariosTest {
 
     private static final int MAX_SHORT_RUNS = 20;
 
+    private static final String ETCD_BUG = "[A-Z]\\d+";
     private static final Pattern ROW = Pattern.compile("^\\| ((?:[A-Z]\\d+(?:, )?)+)[ (]", Pattern.MULTILINE);
     private static final Pattern NOT_SIMULATED = Pattern.compile("^- ((?:[A-Z]\\d+(?:, )?)+): ", Pattern.MULTILINE);
 
@@ -48,8 +51,40 @@ class TimedScenariosTest {
 
     private static final long SECOND = 1_000_000_000L;
 
+    static List<String> scenarios() {
+        return TestSize.of(sample(), TimedScenarios.names());
+    }
+
+    /**
+     * Selects all scenarios of actd's own. Adds those of etcd's bugs, for which the track record names further tests,
+     * until the selection requires every event that any scenario requires.
+     */
+    private static List<String> sample() {
+        var candidates = TimedScenarios.all();
+        var selected = new ArrayList<>(candidates);
+        selected.removeIf(scenario -> scenario.name.matches(ETCD_BUG));
+        var missing = requiredEvents(candidates);
+        missing.removeAll(requiredEvents(selected));
+        while (!missing.isEmpty()) {
+            var best = Collections.max(candidates, Comparator.comparingLong(scenario -> requiredEvents(List.of(scenario))
+                    .stream()
+                    .filter(missing::contains)
+                    .count()));
+            selected.add(best);
+            missing.removeAll(requiredEvents(List.of(best)));
+        }
+        return selected.stream().map(scenario -> scenario.name).toList();
+    }
+
+    private static Set<String> requiredEvents(List<TimedScenario> scenarios) {
+        return scenarios.stream()
+                .flatMap(scenario -> scenario.requirements.stream())
+                .map(Requirement::description)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     @ParameterizedTest
-    @MethodSource("io.actd.simulation.scenario.TimedScenarios#names")
+    @MethodSource("scenarios")
     @Tag("slow")
     void scenario_meetsRequirementsWithoutViolations(String name) {
         var scenario = TimedScenarios.named(name);
@@ -90,10 +125,7 @@ class TimedScenariosTest {
     }
 
     static List<Kind> kindsThatNoScenarioRequires() {
-        var required = TimedScenarios.all().stream()
-                .flatMap(scenario -> scenario.requirements.stream())
-                .map(Requirement::description)
-                .collect(Collectors.toSet());
+        var required = requiredEvents(TimedScenarios.all());
         return Stream.of(Kind.values())
                 .filter(kind -> !required.contains(kind.name()) && !NOT_PLANNED.contains(kind))
                 .toList();
@@ -143,7 +175,7 @@ class TimedScenariosTest {
         var record = Files.readString(Path.of("../../docs/design/track-record.md"));
         var table = record.substring(record.indexOf("| scenario | ")).split("(?m)^## ", 2)[0];
         var simulated = TimedScenarios.names().stream()
-                .filter(name -> name.matches("[A-Z]\\d+"))
+                .filter(name -> name.matches(ETCD_BUG))
                 .collect(Collectors.toSet());
         var accountedFor = ids(NOT_SIMULATED, table);
         accountedFor.addAll(simulated);
