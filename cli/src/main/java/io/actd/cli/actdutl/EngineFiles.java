@@ -4,14 +4,13 @@ import com.google.common.primitives.Bytes;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.persistence.backend.Bucket;
-import java.io.ByteArrayOutputStream;
+import io.actd.persistence.backend.engine.LevelDbLogReader;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -20,19 +19,11 @@ import org.rocksdb.SstFileReader;
 
 /**
  * Reads the puts with correct checksums from single files of LevelDB and RocksDB. LevelDB's own repair would give
- * damaged blocks new checksums, and RocksDB has none in Java. Formats: {@code doc/log_format.md} and
- * {@code doc/table_format.md} of LevelDB.
+ * damaged blocks new checksums, and RocksDB has none in Java. Format: {@code doc/table_format.md} of LevelDB.
  */
 final class EngineFiles {
-    private static final int LOG_BLOCK_BYTES = 32 << 10;
-    private static final int LOG_HEADER_BYTES = 7;
-    private static final int BATCH_HEADER_BYTES = 12;
     private static final int FOOTER_BYTES = 48;
     private static final long TABLE_MAGIC = 0xdb4775248b80fb57L;
-    private static final int CRC_MASK = 0xa282ead8;
-    private static final int FULL = 1;
-    private static final int FIRST = 2;
-    private static final int LAST = 4;
     private static final int PUT = 1;
 
     /** Receives the records of a file. Each key begins with the number of its bucket. */
@@ -51,33 +42,11 @@ final class EngineFiles {
      * damage.
      */
     static int readLog(byte[] content, Visitor visitor) throws IOException {
-        var log = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
-        int intactBytes = 0;
-        boolean damaged = false;
-        ByteArrayOutputStream batch = null;
-        for (int block = 0; block < log.limit(); block += LOG_BLOCK_BYTES) {
-            int end = Math.min(block + LOG_BLOCK_BYTES, log.limit());
-            for (int at = block; at + LOG_HEADER_BYTES <= end; ) {
-                int length = Short.toUnsignedInt(log.getShort(at + Integer.BYTES));
-                int from = at + LOG_HEADER_BYTES;
-                int type = log.get(from - 1);
-                if (type == FULL || type == FIRST) batch = new ByteArrayOutputStream();
-                if (from + length > end || log.getInt(at) != checksum(log.slice(from - 1, length + 1))) batch = null;
-                at = from + length;
-                damaged |= batch == null;
-                if (batch == null) continue;
-                batch.write(content, from, length);
-                if (type != FULL && type != LAST) continue;
-                readBatch(CodedInputStream.newInstance(batch.toByteArray()), visitor);
-                batch = null;
-                if (!damaged) intactBytes = at;
-            }
-        }
-        return intactBytes;
+        return LevelDbLogReader.salvage(content, batch -> readBatch(CodedInputStream.newInstance(batch), visitor));
     }
 
     private static void readBatch(CodedInputStream batch, Visitor visitor) throws IOException {
-        batch.skipRawBytes(BATCH_HEADER_BYTES);
+        batch.skipRawBytes(LevelDbLogReader.BATCH_HEADER_BYTES);
         while (!batch.isAtEnd()) {
             int type = batch.readRawByte();
             var key = batch.readByteArray();
@@ -118,7 +87,8 @@ final class EngineFiles {
         try {
             offset = handle.readUInt32();
             size = handle.readUInt32();
-            if (table.getInt(offset + size + 1) != checksum(table.slice(offset, size + 1))) return false;
+            int checksum = LevelDbLogReader.maskedCrc(table.slice(offset, size + 1));
+            if (table.getInt(offset + size + 1) != checksum) return false;
         } catch (InvalidProtocolBufferException | IndexOutOfBoundsException damagedHandle) {
             return false;
         }
@@ -132,12 +102,6 @@ final class EngineFiles {
             visitor.onRecord(key, in.readRawBytes(valueBytes));
         }
         return true;
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        var crc = new CRC32C();
-        crc.update(bytes);
-        return Integer.rotateRight((int) crc.getValue(), 15) + CRC_MASK;
     }
 
     /** Like {@link #readLevelDbTable}, for a table of revisions of RocksDB. */

@@ -363,11 +363,11 @@ public final class LevelDbBackend implements Backend {
 
     private long recordBytes(File file) {
         if (BOOKKEEPING.matcher(file.getName()).matches() || file.isDirectory()) return 0;
-        if (engine != StorageEngine.LEVELDB || !file.getName().endsWith(LevelDbLogVerifier.SUFFIX)) {
+        if (engine != StorageEngine.LEVELDB || !file.getName().endsWith(LevelDbLogReader.SUFFIX)) {
             return file.length();
         }
         try {
-            return LevelDbLogVerifier.writtenBytes(new SystemDisk(), file.toPath());
+            return LevelDbLogReader.writtenBytes(new SystemDisk(), file.toPath());
         } catch (IOException e) {
             return file.length(); // 0 if the log has just been deleted
         }
@@ -397,7 +397,7 @@ public final class LevelDbBackend implements Backend {
     private void mergeAllTables() throws IOException {
         hasDeletions = false;
         try (var ends = db.createWriteBatch()) {
-            synchronized (this) { // no batch may follow an unsynced one: see LevelDbLogVerifier
+            synchronized (this) { // no batch may follow an unsynced one: see LevelDbLogReader
                 db.write(ends.delete(BEFORE_ALL_KEYS).delete(AFTER_ALL_KEYS), new WriteOptions().sync(true));
             }
         }

@@ -80,7 +80,7 @@ final class LevelDbIndexVerifier {
             // The index is the last block, followed by its compression type and the checksum of both.
             if (offset < 0 || size < 0 || offset + size + 1 + Integer.BYTES != footerStart) return false;
             var index = read(file, offset, size + 1 + Integer.BYTES);
-            return index.getInt(size + 1) == LevelDbLogVerifier.maskedCrc(index.slice(0, size + 1));
+            return index.getInt(size + 1) == LevelDbLogReader.maskedCrc(index.slice(0, size + 1));
         } catch (InvalidProtocolBufferException malformedVarint) {
             return false;
         }

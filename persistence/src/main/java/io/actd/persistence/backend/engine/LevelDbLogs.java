@@ -105,7 +105,7 @@ final class LevelDbLogs {
         // LevelDB's manifest also counts records that are only in a log, but it always names a log that existed.
         boolean lacksFirst = engine == StorageEngine.LEVELDB && firstLog > 0 && !logs.contains(firstLog);
         for (long number : logs) {
-            long completeBytes = LevelDbLogVerifier.read(DISK, path(number), batch -> {
+            long completeBytes = LevelDbLogReader.read(DISK, path(number), batch -> {
                 long sequence = batch.getLong();
                 if (lacksFirst || sequence > lastSequence + 1) {
                     throw new CorruptStoreException(directory, "the records before " + path(number) + " are missing");

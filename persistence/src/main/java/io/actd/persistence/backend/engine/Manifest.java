@@ -73,7 +73,7 @@ final class Manifest {
         // RocksDB may sync several records at once, so an intact record can follow a torn one.
         boolean syncsEachRecord = engine == StorageEngine.LEVELDB;
         manifest.completeBytes =
-                LevelDbLogVerifier.readWholeRecords(disk, manifest.path, syncsEachRecord, manifest::readRecord);
+                LevelDbLogReader.readWholeRecords(disk, manifest.path, syncsEachRecord, manifest::readRecord);
         return manifest;
     }
 

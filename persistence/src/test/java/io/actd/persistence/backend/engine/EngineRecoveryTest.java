@@ -16,8 +16,6 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Platform;
 import io.actd.persistence.environment.SystemDisk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -237,13 +235,7 @@ final class EngineRecoveryTest {
 
     /** Returns a valid record in the format of logs and manifests. */
     private static byte[] record(int payloadBytes) {
-        var typeAndPayload = Bytes.concat(new byte[] {1}, random(payloadBytes));
-        return ByteBuffer.allocate(6 + typeAndPayload.length)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putInt(LevelDbLogVerifier.maskedCrc(ByteBuffer.wrap(typeAndPayload)))
-                .putShort((short) payloadBytes)
-                .put(typeAndPayload)
-                .array();
+        return LevelDbLogReaderTest.fragment(LevelDbLogReaderTest.FULL, random(payloadBytes));
     }
 
     private static byte[] random(int length) {
