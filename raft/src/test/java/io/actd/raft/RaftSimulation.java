@@ -300,8 +300,9 @@ final class RaftSimulation implements TestNode.Environment {
                 if (allEqual(leader)) return;
             }
         }
-        throw new AssertionError("group did not converge: "
-                + nodes.values().stream()
+        throw new RuleViolation(
+                "group converges",
+                nodes.values().stream()
                         .map(n -> n.id() + (n.hasLostStore() ? " without store " : " ")
                                 + n.raft().role() + " t"
                                 + n.raft().currentTerm() + " c" + n.raft().commitIndex() + " "

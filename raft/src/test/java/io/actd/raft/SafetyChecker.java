@@ -50,7 +50,7 @@ final class SafetyChecker {
     private long highestCommit;
 
     private static void require(boolean condition, String property, Object... values) {
-        if (!condition) throw new AssertionError(property + " " + List.of(values));
+        if (!condition) throw new RuleViolation(property, List.of(values));
     }
 
     private Log log(long id) {

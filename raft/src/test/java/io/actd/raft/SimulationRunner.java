@@ -1,9 +1,9 @@
 package io.actd.raft;
 
-import org.jspecify.annotations.Nullable;
+import io.actd.raft.invariant.Invariant;
 
 /**
- * Runs the simulation for one seed. From the command line it tries seeds until a check fails;
+ * Runs the simulation for one seed. From the command line it tries a range of seeds;
  * {@code testing/mutation-test} uses that to test mutated versions of the Raft core.
  */
 final class SimulationRunner {
@@ -25,29 +25,24 @@ final class SimulationRunner {
     }
 
     /**
-     * Arguments: number of voters, and the first and the last seed to try. If a check fails, prints {@code caught SEED
-     * WHAT} and exits with 0, otherwise exits with 1.
+     * Arguments: number of voters, and the first and the last seed to try. Prints {@code violation SEED WHAT} for a seed
+     * that violates a rule, and {@code crash SEED WHAT} for one that fails otherwise.
      */
     public static void main(String[] args) {
         int voters = Integer.parseInt(args[0]);
         long lastSeed = Long.parseLong(args[2]);
         for (long seed = Long.parseLong(args[1]); seed <= lastSeed; seed++) {
-            Throwable failure = failure(seed, voters);
-            if (failure != null) {
-                System.out.println("caught " + seed + " "
-                        + String.valueOf(failure.getMessage()).replaceAll("\\s+", " "));
-                System.exit(0);
+            try {
+                run(seed, voters);
+            } catch (RuleViolation | Invariant.ViolationError e) {
+                print("violation", seed, String.valueOf(e.getMessage()));
+            } catch (RuntimeException | Error e) {
+                print("crash", seed, e.toString());
             }
         }
-        System.exit(1);
     }
 
-    private static @Nullable Throwable failure(long seed, int voters) {
-        try {
-            run(seed, voters);
-            return null;
-        } catch (RuntimeException | Error e) {
-            return e;
-        }
+    private static void print(String kind, long seed, String what) {
+        System.out.println(kind + " " + seed + " " + what.replaceAll("\\s+", " "));
     }
 }

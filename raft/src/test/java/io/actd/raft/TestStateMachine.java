@@ -46,7 +46,7 @@ final class TestStateMachine {
 
     void apply(Entry entry) {
         if (entry.index() != applied.size() + 1) {
-            throw new AssertionError("applied " + applied.size() + ", then " + entry.id());
+            throw new RuleViolation("applied in order", applied.size() + ", then " + entry.id());
         }
         applied.add(entry);
         if (entry.type() == Entry.Type.CONF_CHANGE) change(text(entry.payload()));

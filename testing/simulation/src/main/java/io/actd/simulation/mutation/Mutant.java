@@ -18,6 +18,7 @@ import java.util.Map;
  * @param environment the kind of simulation that must find it
  * @param members the size of the simulated clusters
  * @param scenario the scenario to simulate; empty for a random mix of faults
+ * @param rules the rules whose violation finds it; empty for any rule
  * @param hunks the changes of the patch
  */
 record Mutant(
@@ -27,10 +28,15 @@ record Mutant(
         Environment environment,
         int members,
         String scenario,
+        List<String> rules,
         List<Hunk> hunks) {
     static final String SUFFIX = ".patch";
 
+    /** A scenario's expectations also describe its situation, so they find only a mutant that names this rule. */
+    private static final String EXPECTATION = "EXPECTED";
+
     Mutant {
+        rules = List.copyOf(rules);
         hunks = List.copyOf(hunks);
     }
 
@@ -76,6 +82,7 @@ record Mutant(
                 Environment.valueOf(header.getOrDefault("Environment", "CLUSTER")),
                 Integer.parseInt(header.getOrDefault("Members", "3")),
                 header.getOrDefault("Scenario", ""),
+                header.containsKey("Rules") ? List.of(header.get("Rules").split("; ")) : List.of(),
                 hunks(lines.subList(at, lines.size())));
     }
 
@@ -100,6 +107,13 @@ record Mutant(
         }
         if (!before.isEmpty()) hunks.add(new Hunk(file, before.toString(), after.toString()));
         return hunks;
+    }
+
+    /** Returns whether this failure shows the bug. */
+    boolean isFoundBy(FailedCheck failure) {
+        return failure.rule()
+                .filter(rule -> rules.isEmpty() ? !rule.equals(EXPECTATION) : rules.contains(rule))
+                .isPresent();
     }
 
     /**

@@ -1,18 +1,16 @@
 package io.actd.simulation.mutation;
 
+import io.actd.raft.invariant.Invariant;
 import io.actd.simulation.Plan;
 import io.actd.simulation.Simulation;
 import io.actd.simulation.scenario.TimedScenarios;
 import java.util.function.LongFunction;
 
 /**
- * Simulates until an invariant is violated. Runs in its own process, whose class path starts with the mutated classes.
- * Arguments: the cluster size, the first and the last seed, and optionally a scenario. {@link MutationTester} parses
- * its last line.
+ * Simulates a range of seeds, and prints a line for each {@link FailedCheck}. Runs in its own process, whose class path
+ * starts with the mutated classes. Arguments: the cluster size, the first and the last seed, and optionally a scenario.
  */
 final class MutantRun {
-    static final String CAUGHT = "caught ";
-
     private MutantRun() {}
 
     public static void main(String[] args) {
@@ -21,22 +19,20 @@ final class MutantRun {
         LongFunction<Plan> plans =
                 args.length > 3 ? TimedScenarios.named(args[3])::plan : seed -> Plan.mixed(seed, members);
         for (long seed = Long.parseLong(args[1]); seed <= lastSeed; seed++) {
-            var violation = violation(plans.apply(seed));
-            if (!violation.isEmpty()) {
-                System.out.println(CAUGHT + seed + " " + violation.replaceAll("\\s+", " "));
-                System.exit(0);
+            try {
+                for (var violation : Simulation.run(plans.apply(seed)).violations()) {
+                    print("violation", seed, violation);
+                }
+            } catch (Invariant.ViolationError e) {
+                print("violation", seed, String.valueOf(e.getMessage()));
+            } catch (RuntimeException | Error e) {
+                print("crash", seed, e.toString());
             }
         }
-        System.exit(1);
+        System.exit(0);
     }
 
-    /** Returns the first violation; empty if there is none. An exception also means that the bug was found. */
-    private static String violation(Plan plan) {
-        try {
-            var report = Simulation.run(plan);
-            return report.ok() ? "" : report.violations().getFirst();
-        } catch (RuntimeException | AssertionError e) {
-            return "THROWN " + e;
-        }
+    private static void print(String kind, long seed, String what) {
+        System.out.println(kind + " " + seed + " " + what.replaceAll("\\s+", " "));
     }
 }

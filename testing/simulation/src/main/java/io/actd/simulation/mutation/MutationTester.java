@@ -9,18 +9,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Runs simulations with each mutant, and prints the violated invariant and the number of seeds needed to find it.
+ * Runs simulations with each mutant, and prints the violated rule and the number of seeds needed to find it.
  *
  * @param root the project directory
  * @param scratch the directory for mutated sources and classes
@@ -31,11 +36,11 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
      * The result for a mutant.
      *
      * @param seeds the number of seeds until it was caught; 0 if it survived
-     * @param invariant the violated invariant; empty if it survived
+     * @param rule the violated rule; empty if it survived
      */
-    record Result(Mutant mutant, long seeds, String invariant) {
+    record Result(Mutant mutant, long seeds, String rule) {
         boolean caught() {
-            return !invariant.isEmpty();
+            return !rule.isEmpty();
         }
 
         String row() {
@@ -44,7 +49,7 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
                             mutant.name(),
                             mutant.reference(),
                             mutant.description(),
-                            caught() ? invariant : "**nothing**",
+                            caught() ? rule : "**nothing**",
                             caught() ? Long.toString(seeds) : "–");
         }
     }
@@ -65,7 +70,9 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
             sortOptions = false,
             description = {
                 "Applies each patch in testing/simulation/mutants to a copy of the sources, and"
-                        + " simulates until a check fails. Prints a table; fails if a mutant survives."
+                        + " simulates until a rule is violated. Prints a table; fails if a mutant survives.",
+                "A crash of the simulation, a timeout or a compile error finds nothing. If a patch has the"
+                        + " header 'Rules: A; B', only these rules find it."
             })
     private static final class Run implements Callable<Integer> {
         @Option(
@@ -117,19 +124,33 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
     }
 
     /**
-     * Compiles the mutant, and simulates up to {@code seeds} seeds.
+     * Compiles the mutant, and simulates up to {@code seeds} seeds. A seed whose failure does not show the bug is
+     * skipped.
      *
-     * @throws IllegalStateException if the first seed that fails also fails without the mutant
+     * @throws IllegalStateException if the mutant does not compile, a simulation's process fails, or the seed that
+     *     finds the mutant does not pass without it
      */
     Result test(Mutant mutant, long seeds) throws IOException, InterruptedException {
-        var result = simulate(mutant, List.of(compile(mutant).toString()), 1, seeds);
-        if (!result.caught()) return result;
-        var unmutated = simulate(mutant, List.of(), result.seeds(), result.seeds());
-        if (unmutated.caught()) {
-            throw new IllegalStateException("%s: seed %d also fails without the mutant: %s"
-                    .formatted(mutant.name(), result.seeds(), unmutated.invariant()));
+        var mutated = command(mutant, List.of(compile(mutant).toString()), 1, seeds);
+        FailedCheck find;
+        try {
+            find = run(mutant.name(), mutated, mutant::isFoundBy);
+        } catch (TimeoutException e) {
+            find = null;
         }
-        return result;
+        if (find == null) return new Result(mutant, 0, "");
+        verifyPassesUnmutated(mutant, find.seed());
+        return new Result(mutant, find.seed(), find.rule().orElseThrow());
+    }
+
+    private void verifyPassesUnmutated(Mutant mutant, long seed) throws IOException, InterruptedException {
+        var prefix = mutant.name() + ": without the mutant, seed " + seed;
+        try {
+            var failure = run(mutant.name() + "-unmutated", command(mutant, List.of(), seed, seed), any -> true);
+            if (failure != null) throw new IllegalStateException(prefix + " also fails: " + failure.what());
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(prefix + " does not end in time", e);
+        }
     }
 
     private static String classPath() {
@@ -158,9 +179,8 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
         return classes;
     }
 
-    /** Runs the mutant's kind of simulation, with {@code overrides} at the start of the class path. */
-    private Result simulate(Mutant mutant, List<String> overrides, long firstSeed, long lastSeed)
-            throws IOException, InterruptedException {
+    /** Returns the command of the mutant's simulation, with {@code overrides} at the start of the class path. */
+    private List<String> command(Mutant mutant, List<String> overrides, long firstSeed, long lastSeed) {
         var mainClass =
                 switch (mutant.environment()) {
                     case CLUSTER -> MutantRun.class.getName();
@@ -168,25 +188,8 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
                 };
         var classPath = new ArrayList<>(overrides);
         classPath.addAll(List.of(root.resolve("raft/target/test-classes").toString(), classPath()));
-        var arguments = new ArrayList<>(List.of(
-                mainClass, Integer.toString(mutant.members()), Long.toString(firstSeed), Long.toString(lastSeed)));
-        if (!mutant.scenario().isEmpty()) arguments.add(mutant.scenario());
-        var caught = run(mutant.name() + (overrides.isEmpty() ? "-unmutated" : ""), classPath, arguments);
-        if (caught.isEmpty()) return new Result(mutant, 0, "");
-        var words = caught.split(" ", 2);
-        return new Result(mutant, Long.parseLong(words[0]), invariantName(words[1]));
-    }
-
-    /**
-     * Runs a main class, and returns its output after {@link MutantRun#CAUGHT}; empty if there is none within the
-     * timeout.
-     */
-    private String run(String name, List<String> classPath, List<String> mainAndArguments)
-            throws IOException, InterruptedException {
-        var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        var output = scratch.resolve(name + ".txt");
         List<String> command = new ArrayList<>(List.of(
-                java,
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-Xmx512m",
                 "-XX:+IgnoreUnrecognizedVMOptions",
@@ -194,32 +197,46 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
                 "--sun-misc-unsafe-memory-access=allow",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
-                String.join(File.pathSeparator, classPath)));
-        command.addAll(mainAndArguments);
-        var process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-            process.destroyForcibly().waitFor();
-            return "";
-        }
-        var last = "";
-        for (var line : Files.readAllLines(output)) {
-            if (line.startsWith(MutantRun.CAUGHT)) last = line;
-        }
-        if (!last.isEmpty()) return last.substring(MutantRun.CAUGHT.length());
-        if (process.exitValue() != 1) throw new IllegalStateException(name + ": see " + output);
-        return "";
+                String.join(File.pathSeparator, classPath),
+                mainClass,
+                Integer.toString(mutant.members()),
+                Long.toString(firstSeed),
+                Long.toString(lastSeed)));
+        if (!mutant.scenario().isEmpty()) command.add(mutant.scenario());
+        return command;
     }
 
-    /** Extracts the name of the invariant from a violation. */
-    private static String invariantName(String violation) {
-        int invariant = violation.indexOf("invariant ");
-        if (invariant >= 0) return violation.substring(invariant).split(" ", 3)[1];
-        var words = violation.split(" ", 2);
-        if (words[0].matches("[A-Z_]+:?")) return words[0].replace(":", "");
-        int values = violation.indexOf(" [");
-        return violation.substring(0, values > 0 ? values : Math.min(violation.length(), 80));
+    /**
+     * Runs a simulation until it reports a wanted failure, and keeps its output in {@code NAME.txt}. Returns null if it
+     * ends without one.
+     */
+    private @Nullable FailedCheck run(String name, List<String> command, Predicate<FailedCheck> wanted)
+            throws IOException, InterruptedException, TimeoutException {
+        var output = scratch.resolve(name + ".txt");
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var search = new FutureTask<>(() -> firstFailure(process, output, wanted));
+        Thread.ofPlatform().daemon().start(search);
+        try {
+            var failure = search.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (failure.isEmpty() && process.waitFor() != 0) throw new IllegalStateException(name + ": see " + output);
+            return failure.orElse(null);
+        } catch (ExecutionException e) {
+            throw new IOException("cannot copy the output to " + output, e);
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    private static Optional<FailedCheck> firstFailure(Process process, Path output, Predicate<FailedCheck> wanted)
+            throws IOException {
+        var lines = process.inputReader();
+        try (var copy = Files.newBufferedWriter(output)) {
+            for (var line = lines.readLine(); line != null; line = lines.readLine()) {
+                copy.append(line).append('\n').flush();
+                var failure = FailedCheck.parse(line).filter(wanted);
+                if (failure.isPresent()) return failure;
+            }
+        }
+        return Optional.empty();
     }
 }
