@@ -3,7 +3,7 @@
 //
 // RobustnessIT starts the members and this program, and the two take turns:
 //
-//  1. The program warms the members up, starts the traffic, and prints "waiting for the faults".
+//  1. The program starts the traffic, and prints "waiting for the faults".
 //  2. RobustnessIT injects and heals the faults, and writes an empty line.
 //  3. The program ends the traffic, and prints "waiting for the log".
 //  4. RobustnessIT writes each committed command as a line of Base64, and closes the input.
@@ -12,11 +12,11 @@ package robustness
 
 import (
 	"bufio"
-	"context"
 	"encoding/base64"
 	"flag"
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -24,10 +24,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
-	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/storage/datadir"
 	"go.etcd.io/etcd/server/v3/storage/wal"
-	"go.etcd.io/etcd/tests/v3/framework/e2e"
 	"go.etcd.io/etcd/tests/v3/robustness/client"
 	"go.etcd.io/etcd/tests/v3/robustness/identity"
 	"go.etcd.io/etcd/tests/v3/robustness/model"
@@ -37,19 +35,23 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 	"go.uber.org/zap/zaptest"
+	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
 )
 
 const (
-	warmUpKey    = "warm-up"
-	warmUpRounds = 300
+	// The suite's own 200 ms would leave the outcome of most calls unknown on a slow machine, and each such write can
+	// double the work of the validation.
+	requestTimeout = 30 * time.Second
 
-	// The suite requires its minimum rate during this time.
-	timeBeforeFaults = 5 * time.Second
-	timeAfterFaults  = time.Second
+	// The validation takes seconds, so this only ends one that hangs.
+	validationTimeout = 10 * time.Minute
 
-	validationTimeout = 2 * time.Minute
-	maxLineBytes      = 4 << 20
+	// These are the values of the suite's medium profile.
+	callsPerSecond = 200
+	keyCount       = 10
+
+	maxLineBytes = 4 << 20
 )
 
 var (
@@ -58,16 +60,7 @@ var (
 	reportDir   = flag.String("report", "report", "the directory that gets the clients' histories after a failure")
 
 	traffics = map[string]traffic.Traffic{"etcd": traffic.EtcdPutDeleteLease, "kubernetes": traffic.Kubernetes}
-	profile  = traffic.Profile{KeyValue: &traffic.KeyValueHigh, Watch: &traffic.WatchDefault, Compaction: &traffic.CompactionDefault}
 )
-
-// member stands for a process that the suite has not started. The traffic asks it only for its endpoint.
-type member struct {
-	e2e.EtcdProcess
-	endpoint string
-}
-
-func (m member) EndpointsGRPC() []string { return []string{m.endpoint} }
 
 func TestCluster(t *testing.T) {
 	require.NotEmpty(t, *endpoints, "run this test with ./check RobustnessIT")
@@ -76,17 +69,8 @@ func TestCluster(t *testing.T) {
 	input := bufio.NewScanner(os.Stdin)
 	input.Buffer(nil, maxLineBytes)
 
-	cluster := &e2e.EtcdProcessCluster{}
-	var warming sync.WaitGroup
-	for endpoint := range strings.SplitSeq(*endpoints, ",") {
-		cluster.Procs = append(cluster.Procs, member{endpoint: endpoint})
-		connection, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}})
-		require.NoError(t, err)
-		warming.Go(func() { warmUp(t.Context(), connection) })
-	}
-	warming.Wait()
-
-	histories := runTraffic(t, log, cluster, load, input)
+	traffic.RequestTimeout = requestTimeout
+	histories := runTraffic(t, log, strings.Split(*endpoints, ","), load, input)
 	saved, err := report.NewTestReport(log, *reportDir, nil, &report.TrafficDetail{ExpectUniqueRevision: load.ExpectUniqueRevision()})
 	require.NoError(t, err)
 	saved.SetClientReports(histories)
@@ -101,21 +85,8 @@ func TestCluster(t *testing.T) {
 	}
 }
 
-// warmUp makes a member compile its request path. It creates no revision, because the model begins with an empty store.
-// Errors do not matter, because the suite checks the rate afterwards.
-func warmUp(ctx context.Context, connection *clientv3.Client) {
-	defer connection.Close()
-	for range warmUpRounds {
-		round, cancel := context.WithTimeout(ctx, time.Second)
-		connection.Watch(round, warmUpKey, clientv3.WithRev(1))
-		connection.Get(round, warmUpKey, clientv3.WithPrefix())
-		connection.Delete(round, warmUpKey)
-		cancel()
-	}
-}
-
 // runTraffic returns the histories of the traffic's clients, and of one watch of all keys at each member.
-func runTraffic(t *testing.T, log *zap.Logger, cluster *e2e.EtcdProcessCluster, load traffic.Traffic, input *bufio.Scanner) []report.ClientReport {
+func runTraffic(t *testing.T, log *zap.Logger, members []string, load traffic.Traffic, input *bufio.Scanner) []report.ClientReport {
 	start, ids := time.Now(), identity.NewIDProvider()
 	callers, watchers := client.NewSet(ids, start), client.NewSet(ids, start)
 	defer callers.Close()
@@ -124,22 +95,66 @@ func runTraffic(t *testing.T, log *zap.Logger, cluster *e2e.EtcdProcessCluster, 
 	lastRevision, watched := make(chan int64, 1), make(chan error, 1)
 	go func() {
 		watched <- client.CollectClusterWatchEvents(t.Context(), client.CollectClusterWatchEventsParam{
-			Lg: log, Endpoints: cluster.EndpointsGRPC(), MaxRevisionChan: lastRevision, ClientSet: watchers,
+			Lg: log, Endpoints: members, MaxRevisionChan: lastRevision, ClientSet: watchers,
 		})
 	}()
-	healed := make(chan report.FailpointInjection, 1)
-	time.AfterFunc(timeBeforeFaults, func() {
-		faults := report.FailpointInjection{Start: time.Since(start)}
-		fmt.Println("waiting for the faults")
-		input.Scan()
-		faults.End = time.Since(start)
-		time.AfterFunc(timeAfterFaults, func() { healed <- faults })
-	})
+	require.NoError(t, traffic.CheckEmptyDatabaseAtStart(t.Context(), log, members, callers))
+	stop := startClients(t, log, members, load, callers)
+	fmt.Println("waiting for the faults")
+	input.Scan()
+	stop()
+	putLast(t, members, callers)
 
-	histories := traffic.SimulateTraffic(t.Context(), t, log, cluster, profile, load, healed, callers)
+	histories := callers.Reports()
+	calls := traffic.CalculateStats(histories, 0, time.Since(start))
+	log.Info("Finished traffic", zap.Int("successes", calls.Successes), zap.Int("failures", calls.Failures))
 	lastRevision <- report.OperationsMaxRevision(histories)
 	require.NoError(t, <-watched)
 	return append(histories, watchers.Reports()...)
+}
+
+// startClients starts the clients of traffic.SimulateTraffic, and returns a function that stops them. SimulateTraffic
+// itself fails on a slow machine, because it requires a minimum rate of calls and does not repeat its last put.
+func startClients(t *testing.T, log *zap.Logger, members []string, load traffic.Traffic, callers *client.ClientSet) (stop func()) {
+	var running sync.WaitGroup
+	finish := make(chan struct{})
+	limiter := rate.NewLimiter(callsPerSecond, callsPerSecond)
+	keys, storage := traffic.NewKeyStore(keyCount, "key"), traffic.NewKubernetesStorage()
+	profile := traffic.KeyValueMedium
+
+	require.NoError(t, traffic.SimulateKeyValueTraffic(t.Context(), &running, &profile, members, callers, load, traffic.RunTrafficLoopParam{
+		QPSLimiter:                         limiter,
+		IDs:                                callers.IdentityProvider(),
+		LeaseIDStorage:                     identity.NewLeaseIDStorage(),
+		NonUniqueRequestConcurrencyLimiter: traffic.NewConcurrencyLimiter(profile.MaxNonUniqueRequestConcurrency),
+		KeyStore:                           keys,
+		Storage:                            storage,
+		Finish:                             finish,
+	}))
+	require.NoError(t, traffic.SimulateWatchTraffic(t.Context(), &running, &traffic.WatchDefault, members, callers, load, traffic.RunWatchLoopParam{
+		Config: traffic.WatchDefault, QPSLimiter: limiter, KeyStore: keys, Storage: storage, Finish: finish, Logger: log,
+	}))
+	require.NoError(t, traffic.SimulateCompactionTraffic(t.Context(), &running, &traffic.CompactionDefault, members, callers, load, traffic.RunCompactLoopParam{
+		Period: traffic.CompactionDefault.Period, Finish: finish,
+	}))
+	return func() {
+		close(finish)
+		running.Wait()
+	}
+}
+
+// putLast ends the history with a successful write, as the validation requires. Each attempt has its own value, so that
+// the validation can look up its outcome in the log.
+func putLast(t *testing.T, members []string, callers *client.ClientSet) {
+	last, err := callers.NewClient(members)
+	require.NoError(t, err)
+	defer last.Close()
+	for attempt := 0; ; attempt++ {
+		if _, err := last.Put(t.Context(), "tombstone", strconv.Itoa(attempt)); err == nil {
+			return
+		}
+		time.Sleep(time.Second)
+	}
 }
 
 // readLog returns the committed commands of the traffic. The suite parses them only from a WAL of etcd, so this writes one.
@@ -167,10 +182,8 @@ func readLog(t *testing.T, log *zap.Logger, input *bufio.Scanner) []model.EtcdRe
 	return requests
 }
 
-// isTraffic excludes the warm-up and the members' own commands, such as lease checkpoints, which the model does not have.
+// isTraffic excludes the members' own commands, such as lease checkpoints, which the model does not have.
 func isTraffic(command *etcdserverpb.InternalRaftRequest) bool {
-	if command.DeleteRange != nil {
-		return string(command.DeleteRange.Key) != warmUpKey
-	}
-	return command.Put != nil || command.Txn != nil || command.Compaction != nil || command.LeaseGrant != nil || command.LeaseRevoke != nil
+	return command.Put != nil || command.DeleteRange != nil || command.Txn != nil || command.Compaction != nil ||
+		command.LeaseGrant != nil || command.LeaseRevoke != nil
 }

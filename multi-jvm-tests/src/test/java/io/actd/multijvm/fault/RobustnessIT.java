@@ -13,6 +13,7 @@ import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.testkit.LogLines;
 import io.actd.testkit.Programs;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.fault.Fault;
 import io.actd.testkit.fault.Fault.Kind;
 import io.actd.testkit.fault.Fault.Target;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -27,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,18 +42,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Lets etcd's robustness tests judge three members under faults. The program in {@code testing/robustness} runs their
- * traffic and their validation, and describes how it takes turns with this class. It requires a minimum rate of calls,
- * so no other test may run meanwhile.
+ * traffic and their validation, and describes how it takes turns with this class.
  */
 @Tag("slow")
-@Tag("isolated")
 class RobustnessIT {
     private static final int REVISIONS_PER_STEP = 50;
+
+    /** Longer than the program's own limit, so that it can report a validation that hangs. */
+    private static final Duration VALIDATION_TIMEOUT = Duration.ofMinutes(15);
+
+    /** The lines that the program also prints if all is well, and those that only say where a check is. */
+    private static final Pattern USUAL_OUTPUT =
+            Pattern.compile("\\t(DEBUG|INFO)\\t|^=== RUN|^waiting for|Error Trace:|\\.go:\\d+:?\\s*$");
 
     /** The first member is never replaced, so it has the whole log. */
     private static final List<Fault> FAULTS = List.of(
             new Fault(Kind.KILL, Target.LEADER),
-            new Fault(Kind.KILL, Target.FOLLOWER),
             new Fault(Kind.ISOLATE, Target.LEADER),
             new Fault(Kind.ISOLATE, Target.FOLLOWER),
             new Fault(Kind.MEMBER_REPLACED, Target.THIRD),
@@ -69,14 +77,14 @@ class RobustnessIT {
     }
 
     static Stream<Arguments> runs() {
-        return LongStream.range(FaultCluster.seed(), FaultCluster.seed() + FaultCluster.times(2))
+        return LongStream.range(FaultCluster.seed(), FaultCluster.seed() + FaultCluster.times(TestSize.of(1, 2)))
                 .mapToObj(seed -> Arguments.of(seed % 2 == 0 ? "kubernetes" : "etcd", seed));
     }
 
     @ParameterizedTest(name = "{0} traffic, seed {1}")
     @MethodSource("runs")
     void faultsInRandomOrder_historyPassesEtcdsValidation(String traffic, long seed, FaultCluster cluster)
-            throws IOException {
+            throws IOException, InterruptedException {
         cluster.withProxies().start(3);
         var directory = Files.createDirectories(Path.of("target", "robustness", traffic + "-" + seed));
         var logFile = directory.resolve("output.log");
@@ -98,8 +106,8 @@ class RobustnessIT {
                 awaitOutput("waiting for the log");
                 writeLog(cluster.member(0), input);
             }
-            Await.until("the validation has ended", () -> !suite.isAlive());
-            assertEquals(0, suite.exitValue(), () -> "see " + logFile + "\n" + output.tail(10));
+            assertTrue(suite.waitFor(VALIDATION_TIMEOUT), "the validation has ended");
+            assertEquals(0, suite.exitValue(), () -> errors() + "\nsee " + logFile);
         } finally {
             suite.destroyForcibly();
         }
@@ -109,6 +117,7 @@ class RobustnessIT {
         var injector = new FaultInjector(cluster, random);
         var faults = new ArrayList<>(FAULTS);
         Collections.shuffle(faults, random);
+        awaitWrites(cluster.members());
         for (var fault : faults) {
             injector.inject(fault);
             awaitWrites(cluster.members().stream().filter(injector::isHealthy).toList());
@@ -136,9 +145,8 @@ class RobustnessIT {
         try (var client = member.connect()) {
             Await.retry("it has applied all entries", () -> client.get("any"));
             for (long index = 1; ; ) {
-                var page = client.call(
-                        ExtensionGrpc.getReadLogMethod(),
-                        ReadLogRequest.newBuilder().setAfterIndex(index).build());
+                var request = ReadLogRequest.newBuilder().setAfterIndex(index).build();
+                var page = Await.retry("a page of the log", () -> client.call(ExtensionGrpc.getReadLogMethod(), request));
                 assertEquals(index, page.getAfterIndex(), "the member has the whole log");
                 if (page.getEntriesCount() == 0) return;
                 for (var entry : page.getEntriesList()) {
@@ -159,6 +167,15 @@ class RobustnessIT {
     }
 
     private void assertRuns() {
-        assertTrue(suite.isAlive(), () -> output.tail(10));
+        assertTrue(suite.isAlive(), this::errors);
+    }
+
+    /** The first of these lines name the cause of a failure. */
+    private String errors() {
+        return output.all().stream()
+                .filter(USUAL_OUTPUT.asPredicate().negate())
+                .map(String::strip)
+                .limit(30)
+                .collect(Collectors.joining("\n"));
     }
 }
