@@ -388,18 +388,16 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
         members().parallelStream().forEach(ClusterMember::kill);
     }
 
-    /** Kills between one and all members at random, and returns them. */
-    public List<ClusterMember> killSome() {
+    /**
+     * Kills between one and all members at random, and starts them again without waiting. The first member returns at a
+     * new peer address.
+     */
+    public void killAndLaunchSome() {
         var shuffled = new ArrayList<>(members());
         Collections.shuffle(shuffled, random);
         var killed = shuffled.subList(0, 1 + random.nextInt(shuffled.size()));
         killed.forEach(ClusterMember::kill);
-        return killed;
-    }
-
-    /** Kills some members, and starts them again without waiting. The first member returns at a new peer address. */
-    public void killAndLaunchSome() {
-        for (var member : killSome()) {
+        for (var member : killed) {
             if (member == member(0)) member.relaunchAtNewAddress();
             else member.relaunch();
         }

@@ -164,13 +164,14 @@ class DamagedFilesIT {
     }
 
     /**
-     * The small sample still has each kind of file, of damage and of outcome. Of the corresponding files of the two
-     * databases, one is damaged on a sole member and the other in a cluster.
+     * The small sample still has each kind of file, of damage and of outcome, and both engines. It has only one of the
+     * corresponding files of the two databases, and needs only one cluster.
      */
     private static boolean isInSmallSample(Case c) {
         return switch (c.kind()) {
-            case BLOB, DISK_JSON, LAST_WAL_SEGMENT -> true;
-            case MAIN_TABLE, REVISIONS_LOG, MAIN_MANIFEST, REVISIONS_CURRENT, OLD_WAL_SEGMENT -> !c.alone();
+            case BLOB -> true;
+            case REVISIONS_CURRENT, LAST_WAL_SEGMENT, OLD_WAL_SEGMENT -> !c.alone();
+            case MAIN_TABLE, REVISIONS_LOG, MAIN_MANIFEST, MAIN_CURRENT, MAIN_LIVE_LOGS -> false;
             default -> c.alone();
         };
     }

@@ -1,10 +1,11 @@
 package io.actd.multijvm.fault;
 
 import io.actd.multijvm.cluster.ClusterExtension;
-import io.actd.testkit.fault.Scenario;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.testkit.fault.Scenarios;
-import java.util.List;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -12,15 +13,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * but a jump of an hour would.
  */
 @Tag("slow")
-class ClockJumpsIT extends ScenarioTestBase {
+class ClockJumpsIT {
     @RegisterExtension
     static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> {
-        cluster.withFakeClock("m1").start(3, "--election-timeout=15000");
+        cluster.withFakeClock("m1").start(3, "--election-timeout=10000");
         cluster.moveLeader(cluster.member(0));
     });
 
-    @Override
-    List<Scenario> scenarios() {
-        return List.of(Scenarios.LEADER_CLOCK_JUMPS);
+    @Test
+    void wallClockOfLeaderJumps_keepsTheTermAndAllGuarantees(FaultCluster cluster) {
+        cluster.lightLoad(Duration.ofMillis(40));
+
+        cluster.play(Scenarios.LEADER_CLOCK_JUMPS);
     }
 }

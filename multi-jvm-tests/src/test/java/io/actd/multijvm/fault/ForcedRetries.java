@@ -55,7 +55,7 @@ final class ForcedRetries {
     /** Returns the number of keys that were written twice. Without IDs, it continues until there is one. */
     long countDuplicates() throws Exception {
         int round = 0;
-        for (; retried < RETRIES || (!withIds && duplicates == 0 && round < MAX_ROUNDS); round++) round(round);
+        for (; withIds ? retried < RETRIES : duplicates == 0 && round < MAX_ROUNDS; round++) round(round);
         System.out.printf(
                 "%s IDs: %d puts, %d retried after %d kills and" + " %d broken connections, %d applied twice%n",
                 withIds ? "with" : "without", writes, retried, kills, round - kills, duplicates);

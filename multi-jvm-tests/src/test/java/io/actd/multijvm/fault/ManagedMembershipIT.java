@@ -42,12 +42,14 @@ class ManagedMembershipIT {
         return managed;
     }
 
+    // At full size, no original member is left.
     @Test
-    void votersKilledUntilNoOriginalMemberIsLeft_newProcessesTakeOver(FaultCluster cluster) {
+    void votersKilledOneByOne_newProcessesTakeOver(FaultCluster cluster) {
         var managed = settled(cluster, SHORT_GRACE, Duration.ofSeconds(15));
         Load load = cluster.lightLoad(THINK_TIME);
         var originals = new ArrayList<>(cluster.members());
-        while (!originals.isEmpty()) {
+
+        for (int i = 0; i < TestSize.of(1, 5); i++) {
             // An original member stays a replica if it lags whenever a vote is free.
             var killed = managed.voters().stream()
                     .filter(originals::contains)
@@ -59,21 +61,30 @@ class ManagedMembershipIT {
             managed.awaitHealthy();
             load.awaitWrites(20);
         }
-        managed.awaitMembers("m6", "m7", "m8", "m9", "m10");
+
+        managed.awaitMembers(cluster.members().stream().map(ClusterMember::name).toArray(String[]::new));
     }
 
     // go-dqlite#267
     @Test
-    void zoneLostAndRestored_regainsItsVote(FaultCluster cluster) {
+    void zoneLostAndRestored_regainsItsVoteAndSurvivesFurtherKills(FaultCluster cluster) {
         var managed = settled(cluster, SHORT_GRACE, LONG_GRACE);
-        Load load = cluster.lightLoad(THINK_TIME);
-        managed.zone("a").forEach(ClusterMember::kill);
-        managed.awaitVotersIn("b", "b", "c");
-        load.awaitWrites(20);
-        cluster.restartAll();
-        managed.awaitVotersIn("a", "b", "c");
-        managed.zone("b").forEach(ClusterMember::kill);
-        load.awaitWrites(20);
+        Load load = cluster.lightLoad(THINK_TIME).checkLeaseExpiry();
+
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            managed.zone("a").forEach(ClusterMember::kill);
+            managed.awaitVotersIn("b", "b", "c");
+            TestCounters.add("replicas promoted", 1);
+            load.awaitWrites(20);
+            managed.zone("a").forEach(ClusterMember::relaunch);
+            // A restart takes about as long as the grace period, so members are also killed while a vote moves.
+            for (int j = 0; j < TestSize.of(1, 4); j++) {
+                cluster.killAndLaunchSome();
+                load.awaitWrites(1 + cluster.random().nextInt(50));
+            }
+            managed.awaitHealthy().awaitVotersIn("a", "b", "c");
+        }
+        load.awaitExtensionsUsed();
     }
 
     // bitnami/charts#6251
@@ -96,34 +107,12 @@ class ManagedMembershipIT {
         var managed = settled(cluster, LONG_GRACE, LONG_GRACE);
         Load load = cluster.lightLoad(THINK_TIME);
         long before = managed.version();
-        for (ClusterMember member : cluster.members().reversed()) {
+        for (ClusterMember member : TestSize.of(managed.voters().subList(0, 1), cluster.members().reversed())) {
             managed.awaitCaughtUp(); // a voter that stops while another one lags hands over its vote
             member.stop();
             load.awaitWrites(20);
             member.restart();
         }
         assertEquals(List.of(), managed.awaitHealthy().eventsAfter(before));
-    }
-
-    // A restart takes about as long as the grace period, so members are also killed while a vote moves.
-    @Test
-    void randomVotersAndReplicasKilled_keepAcknowledgedWritesAndThreeVoters(FaultCluster cluster) {
-        var managed = settled(cluster, SHORT_GRACE, LONG_GRACE);
-        Load load = cluster.lightLoad(THINK_TIME).checkLeaseExpiry();
-        var random = cluster.random();
-        for (int i = 0; i < FaultCluster.times(1); i++) {
-            var voters = managed.voters();
-            var replaced = voters.get(random.nextInt(voters.size()));
-            replaced.kill();
-            managed.awaitHealthy();
-            TestCounters.add("replicas promoted", 1);
-            replaced.relaunch();
-            for (int j = 0; j < TestSize.of(2, 4); j++) {
-                cluster.killAndLaunchSome();
-                load.awaitWrites(1 + random.nextInt(50));
-            }
-            managed.awaitHealthy();
-        }
-        load.awaitExtensionsUsed();
     }
 }

@@ -146,7 +146,7 @@ class RobustnessIT {
             Await.retry("it has applied all entries", () -> client.get("any"));
             for (long index = 1; ; ) {
                 var request = ReadLogRequest.newBuilder().setAfterIndex(index).build();
-                var page = Await.retry("a page of the log", () -> client.call(ExtensionGrpc.getReadLogMethod(), request));
+                var page = Await.retry("a page", () -> client.call(ExtensionGrpc.getReadLogMethod(), request));
                 assertEquals(index, page.getAfterIndex(), "the member has the whole log");
                 if (page.getEntriesCount() == 0) return;
                 for (var entry : page.getEntriesList()) {

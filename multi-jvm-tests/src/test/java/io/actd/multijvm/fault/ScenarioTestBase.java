@@ -1,28 +1,33 @@
 package io.actd.multijvm.fault;
 
 import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.fault.Scenario;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plays scenarios on the cluster of a subclass, each as a test of its own. {@code -Dfaults.scenario=REGEX} plays only
- * those whose names contain a match.
+ * Plays scenarios on the cluster of a subclass, each as a test of its own. The simulation plays all scenarios, so real
+ * processes play only a sample unless they run at {@linkplain TestSize full size}. {@code -Dfaults.scenario=REGEX}
+ * plays those whose names contain a match, also if they are not in the sample.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ScenarioTestBase {
-    private static final Pattern SELECTED = Pattern.compile(System.getProperty("faults.scenario", ""));
-
     /** The scenarios for which the subclass's cluster has the members and the devices. */
     abstract List<Scenario> scenarios();
 
-    Stream<Scenario> selectedScenarios() {
+    /** Has each kind of fault of the {@link #scenarios} that no other test injects into real processes. */
+    abstract List<Scenario> sample();
+
+    List<Scenario> selectedScenarios() {
+        var wanted = System.getProperty("faults.scenario");
+        if (wanted == null) return TestSize.of(sample(), scenarios());
         return scenarios().stream()
-                .filter(scenario -> SELECTED.matcher(scenario.name()).find());
+                .filter(scenario -> Pattern.compile(wanted).matcher(scenario.name()).find())
+                .toList();
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)

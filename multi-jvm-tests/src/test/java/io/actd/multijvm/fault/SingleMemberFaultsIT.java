@@ -39,11 +39,11 @@ class SingleMemberFaultsIT {
 
     // spec P-8, R-9, W-30, track record D2
     @Test
-    void killedUnderLoadAndWhileStarting_losesNothingAndRepeatsNothing(FaultCluster cluster) {
-        Load load = cluster.start(1).load();
+    void killedWhileStartingAndPowerLost_losesNothingAndRepeatsNothing(FaultCluster cluster) {
+        Load load = cluster.onPowerLossDisks().start(1).load();
         ClusterMember member = cluster.member(0);
         long startupNanos = Duration.ofSeconds(2).toNanos();
-        for (int i = 0; i < FaultCluster.times(TestSize.of(2, 6)); i++) {
+        for (int i = 0; i < FaultCluster.times(TestSize.of(1, 6)); i++) {
             load.awaitWrites(20 + cluster.random().nextInt(150));
             member.kill();
             member.relaunch();
@@ -54,11 +54,7 @@ class SingleMemberFaultsIT {
             member.restart();
             startupNanos = System.nanoTime() - begin;
         }
-    }
-
-    @Test
-    void repeatedPowerLoss_keepsAcknowledgedWrites(FaultCluster cluster) {
-        cluster.onPowerLossDisks().start(1).play(Scenarios.SINGLE_MEMBER_LOSES_POWER);
+        cluster.play(Scenarios.SINGLE_MEMBER_LOSES_POWER);
     }
 
     // Large values take other paths to the disk: sparse WAL segments, and batches that become SST files at once.
@@ -92,6 +88,7 @@ class SingleMemberFaultsIT {
     @Test
     void nearlyFullDisk_acceptsRequestsThatNeedNoSpace(FaultCluster cluster) {
         ClusterMember member = cluster.onDisksOf(SmallDisksIT.DISK_MEBIBYTES, SmallDiskContent.LOG_AND_STORE)
+                .withDefaultJvmOptions() // so that one fault test uses them
                 .start(1)
                 .leader();
         try (DiskSpaceClient client = new DiskSpaceClient(member)) {

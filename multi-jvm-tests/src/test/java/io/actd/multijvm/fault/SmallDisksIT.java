@@ -1,12 +1,16 @@
 package io.actd.multijvm.fault;
 
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
 import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.DiskSpaceClient;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.cluster.SmallDiskContent;
+import io.actd.testkit.TestSize;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Disks fill up. The first member has all its data on its small disk, the second its WAL, and the third its store. */
 @Tag("slow")
@@ -35,9 +40,14 @@ class SmallDisksIT {
                     DISK_MEBIBYTES, SmallDiskContent.LOG_AND_STORE, SmallDiskContent.LOG, SmallDiskContent.STORE)
             .start(3));
 
+    /** {@link SingleMemberFaultsIT} also fills a disk that has all data. */
+    static Stream<Arguments> followersAndLeaders() {
+        return Stream.of(arguments(1, 2), arguments(2, 0), arguments(0, 1)).limit(TestSize.of(1, 3));
+    }
+
     // track record D20; spec MT-7
     @ParameterizedTest(name = "disks of follower {0} and leader {1} nearly full")
-    @CsvSource({"0, 1", "1, 2", "2, 0"})
+    @MethodSource("followersAndLeaders")
     void disksNearlyFull_rejectsWritesOnlyWhileAMajorityIsShort(int follower, int leader, FaultCluster cluster) {
         ClusterMember first = cluster.member(follower);
         ClusterMember second = cluster.member(leader);

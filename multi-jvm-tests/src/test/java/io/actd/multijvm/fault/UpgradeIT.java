@@ -8,6 +8,7 @@ import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.ServerVersion;
+import io.actd.testkit.TestSize;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +64,7 @@ class UpgradeIT {
     @Test
     void managedRollingUpgradeUnderLoad_keepsThreeVoters(FaultCluster cluster) {
         var managed = cluster.withPreviousBuild()
-                .managed(4, "--voter-grace-period=30m")
+                .managed(TestSize.of(3, 4), "--voter-grace-period=30m")
                 .start();
         Load load = cluster.lightLoad(Duration.ofMillis(100));
 
@@ -73,7 +74,7 @@ class UpgradeIT {
             managed.awaitHealthy();
         }
 
-        managed.awaitMembers("m1", "m2", "m3", "m4");
+        managed.awaitMembers(cluster.members().stream().map(ClusterMember::name).toArray(String[]::new));
         load.awaitExtensionsUsed();
     }
 

@@ -43,10 +43,10 @@ final class RealProcesses {
             -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
 
     /** The multi-JVM tests that depend on the storage engine. */
-    private static final String ENGINE_TESTS = "ProcessFaultsIT,SingleMemberFaultsIT,SmallDisksIT,CorruptStoreIT";
+    private static final String ENGINE_TESTS = "ClusterFaultsIT,SingleMemberFaultsIT,SmallDisksIT,CorruptStoreIT";
 
     /** The average for {@code RepeatedKillsIT} at scale 1. */
-    private static final int KILLS_PER_SCALE = 13;
+    private static final int KILLS_PER_SCALE = 7;
 
     private static final int MAX_KILLS_SCALE = 12;
 

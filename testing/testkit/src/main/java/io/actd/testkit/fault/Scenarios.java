@@ -86,7 +86,7 @@ public final class Scenarios {
     /** No other member has the data that the disk loses (track record D2). */
     public static final Scenario SINGLE_MEMBER_LOSES_POWER = Scenario.named("only member loses power")
             .withMembers(1)
-            .repeat(TestSize.of(2, 4), interrupts("one round", POWER_LOSS));
+            .repeat(TestSize.of(1, 4), interrupts("one round", POWER_LOSS));
 
     /** Neither the other members nor the clients of the old leader get an error from the network. */
     public static final Scenario LEADER_UNPLUGGED = replacesLeader("leader unplugged", UNPLUGGED, 0);
@@ -95,10 +95,34 @@ public final class Scenarios {
     public static final Scenario LEADER_CLOCK_JUMPS = Scenario.named("leader's wall clock jumps")
             .then(clockJump(HOUR_SECONDS).lasting(OUTAGE).awaitWrites(100))
             .then(clockJump(-HOUR_SECONDS).lasting(OUTAGE).awaitWrites(100))
-            .repeat(3, clockJump(HOUR_SECONDS).then(clockJump(0)))
+            .repeat(TestSize.of(1, 3), clockJump(HOUR_SECONDS).then(clockJump(0)))
             .awaitWrites(100)
             .expectSameTerm()
             .heal();
+
+    public static final Scenario LEADER_DISK_SLOW = replacesLeader("leader's disk is slow", SLOW_WAL, 2_000);
+
+    /** A member never truncates its WAL silently, and never votes with corrupt state (track record D12 and D15). */
+    public static final Scenario FOLLOWER_WAL_DAMAGED =
+            survives("bit flipped in a follower's WAL", FLIPPED_BIT, FOLLOWER);
+
+    /** The leader must step down by itself, because the followers still receive its heartbeats (thesis §6.2). */
+    public static final Scenario LEADER_RECEIVES_NOTHING =
+            replacesLeader("leader receives nothing", ISOLATE_INBOUND, 0);
+
+    public static final Scenario LEADER_SENDS_NOTHING = replacesLeader("leader sends nothing", ISOLATE_OUTBOUND, 0);
+
+    /** A member gets no response from the member that it can reach, so no member wins a majority (§5.3). */
+    public static final Scenario ONE_WAY_RING = stopsWrites("one-way ring", RING, 1, OUTAGE);
+
+    public static final Scenario PACKETS_LOST =
+            Scenario.named("a tenth of the packets lost").inject(LOSSY, ALL, 100).then(recovery());
+
+    /** A member that comes back has all entries that it acknowledged (track record D14). */
+    public static final Scenario ALL_LOSE_POWER = interrupts("all members lose power", POWER_LOSS);
+
+    public static final Scenario LEADER_DISK_FAILS =
+            Scenario.named("leader's disk fails").inject(DISK_ERRORS, LEADER, 1_000).then(recovery());
 
     /** Processes are killed, stopped, paused and replaced. */
     public static final List<Scenario> PROCESS_FAULTS = List.of(
@@ -123,42 +147,34 @@ public final class Scenarios {
                     .then(restart(SECOND))
                     .then(restart(THIRD)),
             MEMBER_REMOVED_AND_ADDED,
-            replacesLeader("leader's disk is slow", SLOW_WAL, 2_000),
-            // track record D12, D15: a member never truncates its WAL silently, and never votes with corrupt state
-            survives("bit flipped in a follower's WAL", FLIPPED_BIT, FOLLOWER));
+            LEADER_DISK_SLOW,
+            FOLLOWER_WAL_DAMAGED);
 
     /** The links between the members fail. */
     public static final List<Scenario> NETWORK_FAULTS = List.of(
             LEADER_ISOLATED,
-            // thesis §6.2: the leader must step down by itself, because the followers still receive its heartbeats
-            replacesLeader("leader receives nothing", ISOLATE_INBOUND, 0),
-            replacesLeader("leader sends nothing", ISOLATE_OUTBOUND, 0),
+            LEADER_RECEIVES_NOTHING,
+            LEADER_SENDS_NOTHING,
             FOLLOWER_RECEIVES_NOTHING,
-            // §5.3: a member gets no response from the member that it can reach, so no member wins a majority
-            stopsWrites("one-way ring", RING, 1, OUTAGE),
+            ONE_WAY_RING,
             // the first partitions are shorter than an election, and the others longer
             Scenario.named("leader's partition flaps")
                     .repeat(4, briefPartition(Duration.ofMillis(400)))
                     .awaitWrites(100)
                     .repeat(2, briefPartition(Duration.ofMillis(1_500)))
                     .awaitWrites(100),
-            Scenario.named("a tenth of the packets lost")
-                    .inject(LOSSY, ALL, 100)
-                    .then(recovery()));
+            PACKETS_LOST);
 
     /** Disks fail, or lose the data that was not synced. */
     public static final List<Scenario> DISK_FAULTS = List.of(
-            // track record D14: a member that comes back has all entries that it acknowledged
             survives("leader loses power", POWER_LOSS, LEADER),
             survives("follower loses power", POWER_LOSS, FOLLOWER),
-            interrupts("all members lose power", POWER_LOSS),
-            Scenario.named("leader's disk fails")
-                    .inject(DISK_ERRORS, LEADER, 1_000)
-                    .then(recovery()),
+            ALL_LOSE_POWER,
+            LEADER_DISK_FAILS,
             LEADER_LOSES_DISK);
 
-    /** Two of five members have a fault at the same time. */
-    public static final List<Scenario> TWO_FAULTS = List.of(
+    /** Two of five members have a fault at the same time. Only the simulation plays these. */
+    private static final List<Scenario> TWO_FAULTS = List.of(
             twoOfFive("follower loses its disk, and leader isolated", DISK_LOST, ISOLATE),
             twoOfFive("follower paused, and leader killed", PAUSE, KILL),
             twoOfFive("follower isolated, and leader paused", ISOLATE, PAUSE));

@@ -5,25 +5,33 @@ import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.fault.Scenario;
 import io.actd.testkit.fault.Scenarios;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The disks of members with RocksDB fail, lose power and are lost. */
+/** Members with RocksDB have their own network stacks and disks. They lose their cable, their power or their disk. */
 @Tag("slow")
-class DiskFaultsIT extends ScenarioTestBase {
+class HostFaultsIT extends ScenarioTestBase {
     @RegisterExtension
     static final ClusterExtension CLUSTER = ClusterExtension.shared(
-            cluster -> cluster.onPowerLossDisks().onRocksDb().start(3));
+            cluster -> cluster.inNetworkNamespaces().onPowerLossDisks().onRocksDb().start(3));
 
     @Override
     List<Scenario> scenarios() {
-        return Scenarios.DISK_FAULTS;
+        return Stream.concat(Stream.of(Scenarios.LEADER_UNPLUGGED), Scenarios.DISK_FAULTS.stream())
+                .toList();
+    }
+
+    @Override
+    List<Scenario> sample() {
+        return List.of(Scenarios.LEADER_UNPLUGGED, Scenarios.ALL_LOSE_POWER, Scenarios.LEADER_DISK_FAILS);
     }
 
     enum Killed {
@@ -32,9 +40,13 @@ class DiskFaultsIT extends ScenarioTestBase {
         ALL
     }
 
+    static List<Killed> killed() {
+        return TestSize.of(List.of(Killed.LEADER), List.of(Killed.values()));
+    }
+
     // docs/operations/lost-disks.md
     @ParameterizedTest(name = "{0} killed while a lost disk is replaced")
-    @EnumSource
+    @MethodSource("killed")
     void killedWhileLostDiskIsReplaced_memberVotesAgainWithoutOperator(Killed killed, FaultCluster cluster) {
         Load load = cluster.load();
         ClusterMember leader = cluster.leader();
