@@ -8,14 +8,18 @@ import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.testkit.TestSize;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed actor either recovers or makes its member exit. It is never missing while the member looks healthy. */
@@ -26,16 +30,14 @@ class ActorFailureTest {
     @TempDir
     Path dir;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"watch-hub", "lessor", "forwarder", "publisher", "auto-compactor"})
+    @Test
     @Tag("slow")
-    void restartableActorThrows_memberKeepsServing(String actor) {
+    void restartableActorThrows_memberKeepsServing() {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
             var member = cluster.member(1);
-            var failures = new AtomicInteger();
-            member.failpoints.arm("actor-" + actor, name -> {
-                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.FailpointException(name);
-            });
+            var failures = Stream.of("watch-hub", "lessor", "forwarder", "publisher", "auto-compactor")
+                    .map(actor -> failRepeatedly(member, actor))
+                    .toList();
             cluster.all().forEach(TestMember::start);
             ok(member.grant(7, 60));
             TestCluster.await("failures", () -> {
@@ -43,7 +45,7 @@ class ActorFailureTest {
                 member.api().watchHub().tell(new WatchHub.Compacted()); // it gets no events without a stream
                 // An idle forwarder gets no messages. The request is lost if an actor fails on it.
                 var unused = member.keepAliveLater(7);
-                return failures.get() > FAILURES;
+                return failures.stream().allMatch(count -> count.get() > FAILURES);
             });
 
             long next = member.api().state().store().revision() + 1;
@@ -54,6 +56,15 @@ class ActorFailureTest {
         }
     }
 
+    /** Fails the actor on its first messages, and returns the count of its messages. */
+    private static AtomicInteger failRepeatedly(TestMember member, String actor) {
+        var messages = new AtomicInteger();
+        member.failpoints.arm("actor-" + actor, name -> {
+            if (messages.incrementAndGet() <= FAILURES) throw new FailpointSchedule.FailpointException(name);
+        });
+        return messages;
+    }
+
     /** A network actor loses its connections, and the Raft core resends what was lost. */
     @ParameterizedTest
     @ValueSource(strings = {"peer", "reachability-monitor"})
@@ -61,10 +72,7 @@ class ActorFailureTest {
     void networkActorThrows_memberKeepsServing(String actor) {
         try (var cluster = TestCluster.overSockets(dir, 1024)) {
             var member = cluster.member(1);
-            var failures = new AtomicInteger();
-            member.failpoints.arm("actor-" + actor, name -> {
-                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.FailpointException(name);
-            });
+            var failures = failRepeatedly(member, actor);
             cluster.all().forEach(TestMember::start);
             cluster.all().forEach(each -> ok(each.put("k", "by " + each)));
             assertTrue(failures.get() > 0);
@@ -72,20 +80,23 @@ class ActorFailureTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "watch-hub",
+    static List<String> actors() {
+        var all = List.of(
                 "lessor",
+                "store-flusher",
+                "raft-node",
+                "applier",
+                "watch-hub",
                 "forwarder",
                 "publisher",
                 "auto-compactor",
-                "store-flusher",
                 "snapshot-receiver",
-                "raft-node",
-                "wal-writer",
-                "applier"
-            })
+                "wal-writer");
+        return TestSize.of(all.subList(0, 4), all);
+    }
+
+    @ParameterizedTest
+    @MethodSource("actors")
     @Tag("slow")
     void actorThrowsError_memberExitsWithTheCause(String actor) {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {

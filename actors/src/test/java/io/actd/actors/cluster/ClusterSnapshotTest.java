@@ -21,9 +21,11 @@ import io.actd.protocol.api.Member;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.raft.Message;
+import io.actd.testkit.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,7 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that missed more entries than its peers' logs retain receives a snapshot (§7). */
@@ -64,13 +67,17 @@ class ClusterSnapshotTest {
         }
     }
 
+    static List<Arguments> absences() {
+        var all = List.of(
+                Arguments.of(true, 0, 0, false),
+                Arguments.of(false, 1500, 0, true), // more than half of the store
+                Arguments.of(false, 0, 2, true),
+                Arguments.of(false, 0, 0, false));
+        return TestSize.of(all.subList(0, 3), all);
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "false, 0, 0, false",
-        "true, 0, 0, false",
-        "false, 1500, 0, true", // more than half of the store
-        "false, 0, 2, true"
-    })
+    @MethodSource("absences")
     void memberOfALargeStoreWasDown_getsASnapshotOnlyIfItsLogExceedsALimit(
             boolean wasLeader, int missedValues, int maxSegments, boolean getsSnapshot) {
         try (var cluster = TestCluster.retainingForAbsentPeers(dir, maxSegments)) {
@@ -208,16 +215,19 @@ class ClusterSnapshotTest {
         TestCluster.await("one store", () -> member.stores().size() == 1);
     }
 
-    // The persistence tests also crash at these failpoints, and lose everything that was not synced.
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "copy-before-complete",
+    static List<String> installFailpoints() {
+        var all = List.of(
                 "copy-after-complete",
                 "wal-after-write-before-sync",
-                "wal-after-mark",
-                "store-before-delete"
-            })
+                "store-before-delete",
+                "copy-before-complete",
+                "wal-after-mark");
+        return TestSize.of(all.subList(0, 3), all);
+    }
+
+    // The persistence tests also crash at these failpoints, and lose everything that was not synced.
+    @ParameterizedTest
+    @MethodSource("installFailpoints")
     void crashDuringInstall_restartsAndCatchesUp(String failpoint) { // D17
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -380,7 +390,7 @@ class ClusterSnapshotTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void writeThroughFollowerThatNeedsSnapshot_isAppliedOnceAndAnswered(boolean lostUntilInstalled) {
-        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(3))) {
+        try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(2))) {
             var follower = cluster.follower();
             leaveBehind(cluster, follower);
             var forwarded = new AtomicBoolean();

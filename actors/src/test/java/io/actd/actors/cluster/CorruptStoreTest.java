@@ -201,7 +201,7 @@ class CorruptStoreTest {
     }
 
     @Test
-    void sameValueDamagedEverywhere_onlyItsReadsFail() throws Exception {
+    void sameValueDamagedEverywhere_onlyItsReadsAndWatchesFail() throws Exception {
         try (var cluster = TestCluster.ofThree(dir)) {
             cluster.awaitAll(
                     "compression", member -> member.api().state().members().allows(Feature.COMPRESSED_VALUES));
@@ -214,24 +214,12 @@ class CorruptStoreTest {
             assertTrue(assertThrows(DamagedRecordException.class, () -> leader.localValueOf("lost"))
                     .isLost());
             assertEquals(large("kept"), leader.valueOf("kept"));
+            var seen = leader.watch("lost", 1);
+            TestCluster.await("the watch has failed", () -> seen.toString().contains(EtcdError.RECORD_LOST.name()));
             ok(leader.put("lost", "again"));
             compact(leader);
             cluster.awaitAll(
                     "no damage", member -> member.api().state().store().damage().recordCount() == 0);
-        }
-    }
-
-    @Test
-    void watchNeedsALostValue_failsWithDataLoss() throws Exception {
-        try (var cluster = TestCluster.ofThree(dir)) {
-            ok(cluster.leader().put("k", large("k")));
-            stop(cluster, cluster.all());
-            for (var member : cluster.all()) member.flipBitIn(marker("k"));
-            cluster.all().forEach(TestMember::start);
-            var leader = cluster.leader();
-            leader.awaitEvents(1, MemberEvent.RecordsLost.class);
-            var seen = leader.watch("k", 1);
-            TestCluster.await("the watch has failed", () -> seen.toString().contains(EtcdError.RECORD_LOST.name()));
         }
     }
 

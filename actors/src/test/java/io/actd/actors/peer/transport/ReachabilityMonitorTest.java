@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.ConfigFactory;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.Reachability;
 import java.util.HashSet;
@@ -123,7 +124,9 @@ class ReachabilityMonitorTest {
     void firstPeerUrlIsUnreachable_memberMovesToTheNext(boolean leads) {
         var unreachable = TcpMember.freeUrl();
         two.close();
-        two = new TcpMember(SampleMessages.CLUSTER, 2, TcpMember.freeUrl(), true, unreachable);
+        // A follower's time doubles with each failure, so it eventually suffices on any machine.
+        var overrides = leads ? ConfigFactory.empty() : ConfigFactory.parseString("actd.peer.rejoin-after = 1 s");
+        two = new TcpMember(SampleMessages.CLUSTER, 2, TcpMember.freeUrl(), true, unreachable, overrides);
         var members = List.of(one.address(), new PeerAddress(2, List.of(unreachable, two.url)));
         for (var member : List.of(one, two)) member.transport.members(members);
         if (leads) awaitCluster(two, one);

@@ -93,10 +93,16 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     private volatile Reachability reachability = Reachability.NONE;
 
     TcpMember(long incarnationId, long memberId, String url, boolean withCluster) {
-        this(incarnationId, memberId, url, withCluster, url);
+        this(incarnationId, memberId, url, withCluster, url, ConfigFactory.empty());
     }
 
-    TcpMember(long incarnationId, long memberId, String url, boolean withCluster, String firstArteryUrl) {
+    TcpMember(
+            long incarnationId,
+            long memberId,
+            String url,
+            boolean withCluster,
+            String firstArteryUrl,
+            Config overrides) {
         this.self = new PeerIdentity(incarnationId, memberId);
         this.url = url;
         this.withCluster = withCluster;
@@ -111,8 +117,10 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
                     return Behaviors.empty();
                 }),
                 "actd",
-                BootstrapSetup.create(
-                                FAST.withFallback(PekkoConfig.withoutCluster()).withFallback(ConfigFactory.load()))
+                BootstrapSetup.create(overrides
+                                .withFallback(FAST)
+                                .withFallback(PekkoConfig.withoutCluster())
+                                .withFallback(ConfigFactory.load()))
                         .and(new EventLoopSetup()));
         transport = opened.join();
         try {
