@@ -147,19 +147,13 @@ class PeerAddressesTest {
         overrides = ConfigFactory.empty();
         add(1, url("http", 1), 0);
         await(() -> isListening(artery));
+        assertLongFrameIsDisconnected(artery);
         nodes.remove(0).stop();
         assertFalse(isListening(artery));
     }
 
-    @Test
-    @Tag("slow")
-    void localProcessAnnouncesALongFrameToArtery_isDisconnected() throws Exception {
-        int artery = ports[3];
-        overrides = ConfigFactory.parseMap(Map.of("pekko.remote.artery.bind.port", artery));
-        bootstrap(url("http", 0));
-        overrides = ConfigFactory.empty();
-        add(1, url("http", 1), 0);
-        await(() -> isListening(artery));
+    /** Any local process can reach this port. */
+    private static void assertLongFrameIsDisconnected(int artery) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), artery)) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream().write(new byte[] {'A', 'K', 'K', 'A', 1, 0, 0, 0, 0x7f});

@@ -4,11 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.actd.testkit.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPairGenerator;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,9 +47,8 @@ class TlsOptionsTest {
     @Test
     void keyOfAnotherCertificate_isRejected() throws Exception {
         assertNotNull(tls(ITS_KEY).context());
-        for (var algorithm : new String[] {"EC", "RSA"}) {
-            var other =
-                    KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
+        for (var keys : List.of(TestCa.keys("EC", 256), TestCa.keys("RSA", 1024))) {
+            var other = keys.getPrivate();
             var tls = tls(Base64.getMimeEncoder().encodeToString(other.getEncoded()));
             var failure = assertThrows(TlsOptions.KeyMismatchException.class, tls::context);
             assertEquals(

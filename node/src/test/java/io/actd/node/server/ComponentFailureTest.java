@@ -5,13 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.Main;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** If an essential actor fails, the process exits with status 1 and prints the reason, whatever the logging flags. */
 @Tag("slow")
@@ -19,8 +21,13 @@ class ComponentFailureTest {
     @TempDir
     Path dir;
 
+    /** {@code ActorFailureTest} fails more actors, without a process. */
+    static List<String> actors() {
+        return TestSize.of(List.of("reachability-monitor"), List.of("lessor", "space-monitor", "reachability-monitor"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"lessor", "space-monitor", "reachability-monitor"})
+    @MethodSource("actors")
     void fatalActorError_exitsAndPrintsReason(String actor) throws Exception {
         var stderr = dir.resolve("stderr");
         var peerUrl = "http://127.0.0.1:" + Ports.free();

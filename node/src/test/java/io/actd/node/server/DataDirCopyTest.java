@@ -19,6 +19,7 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -43,7 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -198,8 +200,17 @@ class DataDirCopyTest {
         return flags;
     }
 
+    static List<Arguments> backendsAndRestarts() {
+        var all = List.of(
+                Arguments.of("leveldb", true),
+                Arguments.of("rocksdb", false),
+                Arguments.of("leveldb", false),
+                Arguments.of("rocksdb", true));
+        return TestSize.of(all.subList(0, 2), all);
+    }
+
     @ParameterizedTest
-    @CsvSource({"leveldb,true", "leveldb,false", "rocksdb,true", "rocksdb,false"})
+    @MethodSource("backendsAndRestarts")
     void consistentCopy_startsWithItsState(String backend, boolean restartAfterCopy) throws Exception {
         var flags = member("m1", backend);
         Copy copy;
@@ -244,7 +255,7 @@ class DataDirCopyTest {
             }
         }
         var stopped = Copy.of(flags);
-        for (int seed = 0; seed < Integer.getInteger("actd.seeds", 16); seed++) {
+        for (int seed = 0; seed < Integer.getInteger("actd.seeds", TestSize.of(5, 16)); seed++) {
             var random = new Random(seed);
             int first = random.nextInt(states.size() - 2);
             var copy = new Copy(new TreeMap<>());

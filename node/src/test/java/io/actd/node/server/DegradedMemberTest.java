@@ -78,6 +78,7 @@ class DegradedMemberTest {
         var get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"));
         send(slow, "/v3/lease/grant", "{\"TTL\":600,\"ID\":1}");
 
+        var waiter = waitForALock(slow);
         for (int round = 0; round < 2; round++) {
             var repair = hang(slow, APPLIER);
             awaitRefusals(slow);
@@ -86,12 +87,27 @@ class DegradedMemberTest {
             assertTrue(kv.range(get.clone().setSerializable(true).build()).hasHeader());
             assertResponse(200, "600", send(slow, "/v3/lease/keepalive", "{\"ID\":1}"));
             assertReportsItsProblem(slow);
-
+            if (round == 0) send(members.getFirst(), "/v3/lease/revoke", "{\"ID\":2}");
             repair.run();
             awaitStatus(slow, "/readyz", 200);
             assertEquals(1, kv.range(get.build()).getCount());
         }
         assertResponse(200, "was no longer degraded", diagnose(slow));
+        assertResponse(200, "key", waiter.join()); // it has kept its place during the stall
+    }
+
+    /** Takes a lock with lease 2, and returns the response to a second client, which waits for it at this member. */
+    private CompletableFuture<HttpResponse<String>> waitForALock(Running member) {
+        var leader = members.getFirst();
+        for (int lease = 2; lease <= 3; lease++) send(leader, "/v3/lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");
+        send(leader, "/v3/lock/lock", "{\"name\":\"bA==\",\"lease\":2}");
+        var waiter = http.sendAsync(
+                request(member, "/v3/lock/lock", "{\"name\":\"bA==\",\"lease\":3}"),
+                HttpResponse.BodyHandlers.ofString());
+        var queue = "{\"key\":\"bA==\",\"range_end\":\"bQ==\"}";
+        awaitWhileWriting(
+                "two keys", () -> send(member, "/v3/kv/range", queue).body().contains("\"count\":\"2\""));
+        return waiter;
     }
 
     private void awaitRefusals(Running slow) {
@@ -107,28 +123,6 @@ class DegradedMemberTest {
         assertResponse(200, BEHIND, send(slow, "/v3/maintenance/status", "{}"));
         assertResponse(200, "degraded-member", diagnose(slow));
         assertResponse(200, "became degraded", diagnose(slow));
-    }
-
-    @Test
-    void lockWaiter_keepsItsPlaceWhileTheStoreStalls() throws Exception {
-        start(true);
-        var leader = members.get(0);
-        var slow = members.get(1);
-        for (int lease = 1; lease <= 2; lease++) send(leader, "/v3/lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");
-        send(leader, "/v3/lock/lock", "{\"name\":\"bA==\",\"lease\":1}");
-        var waiter = http.sendAsync(
-                request(slow, "/v3/lock/lock", "{\"name\":\"bA==\",\"lease\":2}"),
-                HttpResponse.BodyHandlers.ofString());
-        var queue = "{\"key\":\"bA==\",\"range_end\":\"bQ==\"}";
-        awaitWhileWriting(
-                "two keys", () -> send(slow, "/v3/kv/range", queue).body().contains("\"count\":\"2\""));
-
-        var repair = hang(slow, APPLIER);
-        awaitRefusals(slow);
-        send(leader, "/v3/lease/revoke", "{\"ID\":1}");
-        repair.run();
-
-        assertResponse(200, "key", waiter.join());
     }
 
     @Test
