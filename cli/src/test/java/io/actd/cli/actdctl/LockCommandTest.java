@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.cli.actdctl.lease.LockCommand;
 import io.actd.node.Actd;
 import io.actd.testkit.TcpProxy;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The command of {@code actdctl lock} never runs beside the next holder. The holder is a process of its own. */
 @Tag("slow")
@@ -111,8 +113,13 @@ class LockCommandTest {
         assertEquals(143, holder.waitFor());
     }
 
+    static List<Arguments> signals() {
+        var interrupt = Arguments.of("INT", 130);
+        return TestSize.of(List.of(interrupt), List.of(interrupt, Arguments.of("HUP", 129)));
+    }
+
     @ParameterizedTest
-    @CsvSource({"INT,130", "HUP,129"})
+    @MethodSource("signals")
     void signal_letsTheCommandCleanUpUnderTheLock(String signal, int status) throws Exception {
         hold(
                 tool.endpoint(),

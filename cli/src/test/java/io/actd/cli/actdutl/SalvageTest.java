@@ -349,8 +349,11 @@ class SalvageTest {
                 .filter(file -> file.toFile().length() > 0
                         && !file.getFileName().toString().matches("LOG.*|.*\\.tmp"))
                 .toList();
+        // At the small size, the second engine skips the files that are the same for both.
+        var names = engine.equals("auto") ? ".*" : TestSize.of("\\d+\\.(sst|log)|MANIFEST.*|CURRENT", ".*");
         var damages = List.of(Damage.values());
         for (var file : files) {
+            if (!file.getFileName().toString().matches(names)) continue;
             // At the small size, the files get the kinds of damage in turn.
             var next = damages.get(files.indexOf(file) % damages.size());
             for (var damage : TestSize.of(List.of(next), damages)) {

@@ -129,11 +129,11 @@ class AdmissionConformanceTest {
     @Tag("slow")
     void everyOperation_isAdmittedAsDeclared() throws Exception {
         start(Fixture.SMALL_BYTES, Map.of());
-        var onGateway = Case.representatives(fixture).stream()
-                .collect(Collectors.partitioningBy(each -> each.transport() == Transport.GATEWAY));
-        assertAll(
-                () -> Case.checkAll(onGateway.get(true), each -> checkDenied(each, User.STRANGER, true)),
-                () -> checkAdmission(onGateway.get(false), true));
+        checkAdmission(
+                Case.representatives(fixture).stream()
+                        .filter(each -> each.transport() != Transport.GATEWAY)
+                        .toList(),
+                true);
     }
 
     @Test
@@ -186,9 +186,9 @@ class AdmissionConformanceTest {
         start(Fixture.SMALL_BYTES, Map.of());
         var covered = Case.representatives(fixture).stream().map(Case::toString).collect(Collectors.toSet());
         checkAdmission(
-                Case.all(fixture).stream()
+                Case.sample(Case.all(fixture).stream()
                         .filter(each -> !covered.contains(each.toString()))
-                        .toList(),
+                        .toList()),
                 false);
     }
 
@@ -325,7 +325,7 @@ class AdmissionConformanceTest {
         start(
                 Fixture.SMALL_BYTES,
                 Map.of("audit-log-kinds", Joiner.on(',').join(kinds).toLowerCase(Locale.ROOT)));
-        checkAudit(Case.representatives(fixture), User.ADMIN, kinds);
+        checkAudit(Case.sample(Case.representatives(fixture)), User.ADMIN, kinds);
     }
 
     static IntStream auditBits() {

@@ -18,10 +18,12 @@ import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.kv.Txn;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Idempotence;
+import io.actd.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -92,6 +94,24 @@ record Case(RpcMethod<?> method, Variant variant, Operation operation, Transport
                 .filter(each -> seen.add(List.of(each.route, each.operation.getClass(), each.policy()))
                         || each.variant.varies("action"))
                 .toList();
+    }
+
+    /**
+     * Returns all cases at full size. Otherwise each variant of a method remains on one of its transports, which take
+     * turns, and one of the method's plain routes remains.
+     */
+    static List<Case> sample(List<Case> cases) {
+        var groups = new LinkedHashMap<List<?>, List<Case>>();
+        for (var each : cases) {
+            var key = List.of(each.method, each.transport == Transport.PLAIN ? each.transport : each.variant);
+            groups.computeIfAbsent(key, absent -> new ArrayList<>()).add(each);
+        }
+        var turnsBySize = new HashMap<Integer, Integer>();
+        var sample = new ArrayList<Case>();
+        for (var group : groups.values()) {
+            sample.add(group.get(turnsBySize.merge(group.size(), 1, Integer::sum) % group.size()));
+        }
+        return TestSize.of(sample, cases);
     }
 
     @SuppressWarnings("unchecked") // the request is built from the method's prototype

@@ -18,6 +18,7 @@ import io.actd.requests.StreamOperation;
 import io.actd.requests.service.RpcMethods;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
+import io.actd.testkit.TestSize;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,6 +30,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -40,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Hundreds of large calls whose clients read nothing end no member with 128 MiB of heap, and their memory is released.
@@ -110,19 +112,26 @@ class MemoryConformanceTest {
                 .orElseThrow();
     }
 
+    /** The transports share one member. At full size, each transport has a member of its own. */
+    static List<Set<Transport>> transports() {
+        var separate = Stream.of(Transport.values()).map(transport -> Set.of(transport));
+        return TestSize.of(List.of(Set.of(Transport.values())), separate.toList());
+    }
+
     /** A case gets all calls to itself if it is large, or if it would make others fail. The rest share them. */
     @ParameterizedTest
-    @EnumSource
-    void everyOperation_endsNoMember(Transport transport) throws Exception {
+    @MethodSource("transports")
+    void everyOperation_endsNoMember(Set<Transport> transports) throws Exception {
 
-        var cases = new ArrayList<>(Case.representatives(fixture));
+        var all = new ArrayList<>(Case.representatives(fixture));
         // Previous values make a response large, and a single key is read in another way than a range.
         Case.all(fixture).stream()
                 .filter(each -> each.variant().varies("prev_kv")
                         || (each.method() == RpcMethods.RANGE && each.variant().varies("range_end")))
-                .forEach(cases::add);
+                .forEach(all::add);
         // Consistency does not change the size of a response.
-        cases.removeIf(each -> each.transport() != transport || each.variant().varies("serializable"));
+        all.removeIf(each -> !transports.contains(each.transport()) || each.variant().varies("serializable"));
+        var cases = Case.sample(all);
         var small = new ArrayList<Case>();
         for (var each : cases) {
             if (needsOwnFlood(each)) {

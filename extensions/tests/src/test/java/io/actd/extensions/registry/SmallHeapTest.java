@@ -42,7 +42,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
@@ -55,8 +54,8 @@ class SmallHeapTest {
     private static final String COREDNS = "/skydns/internal/actd/";
     private static final String LARGE = "x".repeat(1_400_000);
 
-    /** Together these values are larger than the heap that an empty member leaves free. */
-    private static final int LARGE_VALUES = TestSize.of(75, 110);
+    /** For each prefix. The values of all prefixes on one member are larger than its heap. */
+    private static final int LARGE_VALUES = TestSize.of(25, 110);
 
     /** An instance, and a record of CoreDNS. */
     private static final String RECORD = "{'Addr':'10.0.0.1:80','host':'10.0.0.1','Metadata':'%s'}";
@@ -137,16 +136,25 @@ class SmallHeapTest {
         return prefix + ("b".repeat(50) + ".").repeat(3) + "b/large:" + number;
     }
 
+    /** Each is a type and the name of its long field. At full size, each type has a member of its own. */
+    static Stream<List<String>> checkTypes() {
+        var all = List.of("'http','path'", "'grpc','service'");
+        return TestSize.of(Stream.of(all), all.stream().map(List::of));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"'http','path'", "'grpc','service'"})
-    void mostChecksWaitForATlsHandshake_endNoMember(String typeAndField) throws IOException {
+    @MethodSource("checkTypes")
+    void mostChecksWaitForATlsHandshake_endNoMember(List<String> types) throws IOException {
         try (var silent = new ServerSocket(0, 2000, InetAddress.getLoopbackAddress())) {
             var name = ("a".repeat(49) + ".").repeat(5) + "a";
             var definition = "{'type':%s:'/%s','tls':true,'timeout':'20s','target':'127.0.0.1:%d'}";
-            putMany(
-                    CHECKS + name + "/" + name + ":",
-                    999,
-                    definition.formatted(typeAndField, "x".repeat(3900), silent.getLocalPort()));
+            int checksPerType = 999 / types.size();
+            for (var type : types) {
+                putMany(
+                        CHECKS + name + "/" + name + ":" + (types.indexOf(type) + 1),
+                        checksPerType,
+                        definition.formatted(type, "x".repeat(3900), silent.getLocalPort()));
+            }
 
             var statuses = KeyRange.ofPrefix(copyFromUtf8("/health/status/"));
             var list = RangeRequest.newBuilder()
@@ -159,7 +167,7 @@ class SmallHeapTest {
                                     .filter(status ->
                                             !status.getValue().toStringUtf8().contains("not probed"))
                                     .count()
-                            == 999);
+                            == (long) checksPerType * types.size());
             awaitNewServices();
         }
     }

@@ -9,6 +9,7 @@ import com.google.common.io.ByteSource;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,7 +59,9 @@ class ObjectStoreTest {
             store.delete("large");
 
             var names = new TreeSet<String>();
-            for (int i = 1010; i > 0; i--) { // a page has 1000
+            // A page has 1000 names. At the small size, only one server needs a second page.
+            int count = kind == S3Server.Kind.MINIO ? 1010 : TestSize.of(10, 1010);
+            for (int i = count; i > 0; i--) {
                 var name = i % 3 + "/" + i;
                 names.add(name);
                 store.upload(name, ByteSource.wrap(new byte[1]));

@@ -20,6 +20,7 @@ import io.actd.extensions.backup.files.Spool;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import io.actd.testkit.TcpProxy;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -32,27 +33,33 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backups of a real member to real S3 servers (k3s#2838). */
 @Tag("slow")
 class S3BackupTest {
-    private static final String URL = "s3://backups/prod";
     private static final long LARGE = 1 << 30;
+
+    /** The tests share this server, each with a prefix of its own. */
+    private static S3Server minio;
 
     @TempDir
     Path directory;
 
+    private final String url = "s3://backups/" + UUID.randomUUID();
     private final List<String> log = new CopyOnWriteArrayList<>();
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private S3Server s3;
@@ -62,13 +69,24 @@ class S3BackupTest {
     private ActdctlRunner tool;
     private long revision = 1;
 
+    @BeforeAll
+    static void startMinio(@TempDir Path data) throws Exception {
+        minio = new S3Server(Kind.MINIO, data);
+    }
+
+    @AfterAll
+    static void stopMinio() throws InterruptedException {
+        minio.close();
+    }
+
     private <T extends AutoCloseable> T closeLater(T resource) {
         resources.push(resource);
         return resource;
     }
 
     private void start(Kind kind) throws Exception {
-        s3 = closeLater(new S3Server(kind, directory.resolve("s3")));
+        s3 = kind == Kind.MINIO ? minio : closeLater(new S3Server(kind, directory.resolve("s3")));
+        S3Server.configure(s3.url(), S3Server.USER);
         proxy = closeLater(new TcpProxy(s3.url()));
         tool = new ActdctlRunner(closeLater(TestServer.start(directory.resolve("member")))
                 .clientUrls()
@@ -81,8 +99,13 @@ class S3BackupTest {
         for (var resource : resources) resource.close();
     }
 
+    /** The other tests continue and restore backups on the other servers. */
+    static List<Kind> kinds() {
+        return TestSize.of(List.of(Kind.SEAWEEDFS), List.of(Kind.values()));
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("kinds")
     void backupContinuedOnANewMachine_restoreEqualsTheSource(Kind kind) throws Exception {
         start(kind);
         put();
@@ -98,21 +121,21 @@ class S3BackupTest {
 
         if (kind == Kind.SEAWEEDFS) {
             S3Server.configure(s3.url(), S3Server.READER);
-            assertRunFails(tool, URL, "cannot write " + URL + "/probe: the credentials do not permit this");
+            assertRunFails(tool, url, "cannot write " + url + "/probe: the credentials do not permit this");
         }
         assertRestoresTheSource(1);
         assertEquals(1, series().getFirst().snapshots().size());
         assertEquals(
-                "k3\nv\n", tool.run("get", "k3", "--backup", URL, "--at", "3").out());
+                "k3\nv\n", tool.run("get", "k3", "--backup", url, "--at", "3").out());
         assertEquals(
                 tool.run("changes", "--from", "2").out(),
-                tool.run("changes", "--from", "2", "--backup", URL).out());
-        var preview = tool.run("undo", "k", "--to", "3", "--dry-run", "--backup", URL);
+                tool.run("changes", "--from", "2", "--backup", url).out());
+        var preview = tool.run("undo", "k", "--to", "3", "--dry-run", "--backup", url);
         assertTrue(preview.out().contains("0 to update, 1 to delete\n"), preview::toString);
         S3Server.configure(s3.url(), S3Server.USER);
         assertRunFails(tool, "s3://missing/prod", "the bucket does not exist");
         S3Server.configure(s3.url(), "unknown");
-        assertRunFails(tool, URL, "the credentials are not valid");
+        assertRunFails(tool, url, "the credentials are not valid");
     }
 
     @Test
@@ -126,11 +149,11 @@ class S3BackupTest {
         var peer = TestServer.peerUrl();
         var dataDir = directory.resolve("successor");
         assertContains(
-                "restored " + URL,
+                "restored " + url,
                 actdutl(
                         "backup",
                         "restore",
-                        URL,
+                        url,
                         "--data-dir=" + dataDir,
                         "--initial-cluster=default=" + peer,
                         "--initial-advertise-peer-urls=" + peer));
@@ -138,7 +161,7 @@ class S3BackupTest {
                 .clientUrls()
                 .getFirst());
         memberProxy = closeLater(new TcpProxy(tool.endpoint()));
-        assertRunFails(tool, URL, "use another prefix");
+        assertRunFails(tool, url, "use another prefix");
 
         log.clear();
         put();
@@ -231,7 +254,7 @@ class S3BackupTest {
         var first = new Run("first");
         awaitLog("uploaded the snapshot");
         try (var other = TestServer.start(directory.resolve("other"))) {
-            assertRunFails(new ActdctlRunner(other.clientUrls().getFirst()), URL, "is the backup of cluster");
+            assertRunFails(new ActdctlRunner(other.clientUrls().getFirst()), url, "is the backup of cluster");
         }
         put();
         await(this::isUploaded);
@@ -278,7 +301,7 @@ class S3BackupTest {
                 Actdctl.class.getName(),
                 "backup",
                 "run",
-                URL,
+                url,
                 "--upload-every=1s",
                 "--spool-dir=" + directory.resolve("spool"));
         builder.environment().clear();
@@ -305,7 +328,7 @@ class S3BackupTest {
             return series().getFirst().changes().size() > 1;
         });
         process.destroyForcibly().waitFor();
-        assertContains("is valid", actdutl("backup", "verify", URL));
+        assertContains("is valid", actdutl("backup", "verify", url));
 
         put();
         var run = new Run("spool");
@@ -327,7 +350,7 @@ class S3BackupTest {
 
         Run(String spoolName, long spoolBytes, Duration snapshotEvery, RetentionPolicy retention) throws Exception {
             S3Server.configure(proxy.url(), S3Server.USER);
-            spool = new Spool(URL, directory.resolve(spoolName), log::add);
+            spool = new Spool(url, directory.resolve(spoolName), log::add);
             S3Server.configure(s3.url(), S3Server.USER);
             var settings = new RpcClient.Settings(
                     List.of(URI.create(memberProxy.url())),
@@ -395,13 +418,13 @@ class S3BackupTest {
     }
 
     private List<BackupSeries> series() throws IOException {
-        try (var backup = Backup.open(URL, log::add)) {
+        try (var backup = Backup.open(url, log::add)) {
             return backup.series();
         }
     }
 
     private boolean isUploaded() throws IOException {
-        try (var backup = Backup.open(URL, log::add)) {
+        try (var backup = Backup.open(url, log::add)) {
             return hasLastWrite(backup);
         }
     }
@@ -416,16 +439,16 @@ class S3BackupTest {
 
     private void assertRestoresTheSource(int seriesCount) throws Exception {
         assertEquals(seriesCount, series().size(), log::toString);
-        assertContains("0 " + URL + " is valid", actdutl("backup", "verify", URL));
-        assertContains("\"lastRevision\":" + revision + ",", actdutl("backup", "list", URL, "-w", "json"));
+        assertContains("0 " + url + " is valid", actdutl("backup", "verify", url));
+        assertContains("\"lastRevision\":" + revision + ",", actdutl("backup", "list", url, "-w", "json"));
         var peer = TestServer.peerUrl();
         var dataDir = directory.resolve("restored");
         assertContains(
-                "restored " + URL,
+                "restored " + url,
                 actdutl(
                         "backup",
                         "restore",
-                        URL,
+                        url,
                         "--data-dir=" + dataDir,
                         "--initial-cluster=default=" + peer,
                         "--initial-advertise-peer-urls=" + peer));
@@ -436,10 +459,10 @@ class S3BackupTest {
         }
     }
 
-    private void assertRunFails(ActdctlRunner cluster, String url, String error) {
+    private void assertRunFails(ActdctlRunner cluster, String destination, String error) {
         var result = assertTimeoutPreemptively(
                 Duration.ofMinutes(1),
-                () -> cluster.run("backup", "run", url, "--spool-dir=" + directory.resolve("refused")));
+                () -> cluster.run("backup", "run", destination, "--spool-dir=" + directory.resolve("refused")));
         assertContains(error, result.err());
         assertEquals(1, result.exitCode());
     }

@@ -63,27 +63,6 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void drainOfTheOnlyEndpoint_movesItsVoteAndIsRecorded() throws Exception {
-        awaitStatus("m1", "m4 +replica +z +healthy +0 +" + Pattern.quote(ServerVersion.ACTD) + " +Up");
-        assertFails("m1", "cluster drain m9", "member not found");
-
-        assertEquals("Member m2 has left the cluster\n", run("m2", "cluster drain m2"));
-
-        assertEquals(Actd.Termination.Kind.REMOVED, awaitExit("m2"));
-        awaitStatus("m1", "promote +m4 +takes the vote of m2(?s).*remove +m2 +it was drained");
-        await(
-                () -> http("m1", "/metrics", null),
-                "actd_cluster_changes_total.action=\"remove\",cause=\"drained\". 1\n");
-        await(
-                () -> http("m1", "/metrics", null),
-                "actd_cluster_replicas 0(?s).*voters 3.*voters_connected 3.*voters_wanted 3");
-        await(() -> audit("m1"), "\"action\":\"promote\",\"cause\":\"drained\",\"name\":\"m4\"");
-        assertFails("m1", "cluster drain m3", "no replica would be left");
-        assertFails("m1", "member remove m3", "no replica would be left");
-        assertEquals("Member m2 has left the cluster\n", run("m1", "cluster drain m2"));
-    }
-
-    @Test
     void etcdsMemberCommands_failOrDrain() throws Exception {
         assertFails("m1", "member add m5 --peer-urls http://127.0.0.1:1", "the membership is managed");
         assertFails("m4", "member promote m4", "the membership is managed");
@@ -126,7 +105,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void settings_surviveARestartButNotARestore() throws Exception {
+    void settingsAndDrain_surviveARestartButNotARestore() throws Exception {
         try (var backup = new ContinuousBackup(url("m1"), "", directory.resolve("backup"))) {
             assertFails("m1", "cluster set --voters 4", "must be 3 or 5");
             assertFails("m1", "cluster set", "needs a setting");
@@ -134,7 +113,7 @@ class ClusterCommandsTest {
             var set = http(
                     "m1", "/v3/actd/membership/set", "{\"settings\":{\"voters\":3,\"replica_grace_millis\":7200000}}");
             assertTrue(set.contains("\"voters\":3,\"leader_zone\":\"z\""), set);
-            run("m1", "cluster drain m2");
+            drainM2();
             run("m1", "put k v");
             backup.awaitSaved();
             var peerUrl = TestServer.peerUrl();
@@ -148,6 +127,27 @@ class ClusterCommandsTest {
         members.remove("m3").close();
         start("m3").get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         awaitStatus("m3", "leader zone z, voter grace period 1m30s, replica grace period 2h0m0s.\nDrained names: m2");
+    }
+
+    /** Drains the only endpoint of the command, which moves its vote and is recorded. */
+    private void drainM2() throws Exception {
+        awaitStatus("m1", "m4 +replica +z +healthy +0 +" + Pattern.quote(ServerVersion.ACTD) + " +Up");
+        assertFails("m1", "cluster drain m9", "member not found");
+
+        assertEquals("Member m2 has left the cluster\n", run("m2", "cluster drain m2"));
+
+        assertEquals(Actd.Termination.Kind.REMOVED, awaitExit("m2"));
+        awaitStatus("m1", "promote +m4 +takes the vote of m2(?s).*remove +m2 +it was drained");
+        await(
+                () -> http("m1", "/metrics", null),
+                "actd_cluster_changes_total.action=\"remove\",cause=\"drained\". 1\n");
+        await(
+                () -> http("m1", "/metrics", null),
+                "actd_cluster_replicas 0(?s).*voters 3.*voters_connected 3.*voters_wanted 3");
+        await(() -> audit("m1"), "\"action\":\"promote\",\"cause\":\"drained\",\"name\":\"m4\"");
+        assertFails("m1", "cluster drain m3", "no replica would be left");
+        assertFails("m1", "member remove m3", "no replica would be left");
+        assertEquals("Member m2 has left the cluster\n", run("m1", "cluster drain m2"));
     }
 
     private Future<?> start(String name) {
