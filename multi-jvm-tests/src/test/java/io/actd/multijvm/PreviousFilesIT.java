@@ -126,8 +126,7 @@ class PreviousFilesIT {
         assertEquals(keyValues, client.all(0).getKvsList());
         assertEquals(
                 3600,
-                client.keepAliveOnce(client.get("once").getKvs(0).getLease())
-                        .getTTL());
+                client.keepAliveOnce(client.get("once").getKvs(0).getLease()).getTTL());
         var error = assertThrows(StatusRuntimeException.class, () -> client.put("limited/other", "v"))
                 .toString();
         assertTrue(error.contains("is limited to 1 key"), error);

@@ -49,8 +49,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the startup of members: where they listen, and which ports are open before they are ready (operations.md §5,
- * §7). A member that restarts without a quorum serves the status, and stays unusable for etcd's clients (spec MD-7,
- * ADR 21).
+ * §7). A member that restarts without a quorum serves the status, and stays unusable for etcd's clients (spec MD-7, ADR
+ * 21).
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")

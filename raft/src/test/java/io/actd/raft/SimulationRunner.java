@@ -3,8 +3,8 @@ package io.actd.raft;
 import io.actd.raft.invariant.Invariant;
 
 /**
- * Runs the simulation for one seed. From the command line it tries a range of seeds;
- * {@code testing/mutation-test} uses that to test mutated versions of the Raft core.
+ * Runs the simulation for one seed. From the command line it tries a range of seeds; {@code testing/mutation-test} uses
+ * that to test mutated versions of the Raft core.
  */
 final class SimulationRunner {
     private static final int STEPS = 6_000;
@@ -25,8 +25,8 @@ final class SimulationRunner {
     }
 
     /**
-     * Arguments: number of voters, and the first and the last seed to try. Prints {@code violation SEED WHAT} for a seed
-     * that violates a rule, and {@code crash SEED WHAT} for one that fails otherwise.
+     * Arguments: number of voters, and the first and the last seed to try. Prints {@code violation SEED WHAT} for a
+     * seed that violates a rule, and {@code crash SEED WHAT} for one that fails otherwise.
      */
     public static void main(String[] args) {
         int voters = Integer.parseInt(args[0]);

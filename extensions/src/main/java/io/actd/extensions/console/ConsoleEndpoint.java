@@ -166,7 +166,8 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
     }
 
     private static StaticFile load(String name) {
-        var bytes = name.equals(LayoutModule.NAME) ? LayoutModule.source().getBytes(StandardCharsets.UTF_8) : read(name);
+        var bytes =
+                name.equals(LayoutModule.NAME) ? LayoutModule.source().getBytes(StandardCharsets.UTF_8) : read(name);
         var etag = "\"" + Hashing.farmHashFingerprint64().hashBytes(bytes) + "\"";
         return new StaticFile(HttpEntities.create(type(name), bytes), etag);
     }

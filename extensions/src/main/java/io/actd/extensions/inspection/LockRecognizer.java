@@ -31,8 +31,7 @@ final class LockRecognizer {
     private static final ByteString WRITE = ByteString.copyFromUtf8("/write/");
 
     /** What {@code ActdLease} writes to {@code PREFIXlease/NAME}: the owner, and a line with a UUID. */
-    private static final Pattern PEKKO_VALUE =
-            Pattern.compile("([^\\n]*)\\n" + PluginKeys.UUID_PATTERN);
+    private static final Pattern PEKKO_VALUE = Pattern.compile("([^\\n]*)\\n" + PluginKeys.UUID_PATTERN);
 
     private final MvccStore store;
     private final Permissions caller;

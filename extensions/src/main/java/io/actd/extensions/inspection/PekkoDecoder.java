@@ -43,8 +43,10 @@ final class PekkoDecoder {
             JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_CONTENT).build();
 
     private static final ByteString GZIP_MAGIC = ByteString.fromHex("1f8b");
-    private static final Pattern EVENT_KEY = Pattern.compile(PluginKeys.SEPARATOR + PluginKeys.EVENT + PluginKeys.NUMBER_PATTERN + "\\z");
-    private static final Pattern SNAPSHOT_KEY = Pattern.compile(PluginKeys.SEPARATOR + PluginKeys.NUMBER_PATTERN + "\\z");
+    private static final Pattern EVENT_KEY =
+            Pattern.compile(PluginKeys.SEPARATOR + PluginKeys.EVENT + PluginKeys.NUMBER_PATTERN + "\\z");
+    private static final Pattern SNAPSHOT_KEY =
+            Pattern.compile(PluginKeys.SEPARATOR + PluginKeys.NUMBER_PATTERN + "\\z");
 
     /** The format version of a value that refers to chunks. */
     private static final byte CHUNKED_SNAPSHOT = 4;
@@ -88,7 +90,8 @@ final class PekkoDecoder {
         try {
             if (name.contains(PluginKeys.JOURNAL) && EVENT_KEY.matcher(name).find()) {
                 addEvents(value, decoded);
-            } else if (name.contains(PluginKeys.SNAPSHOT) && SNAPSHOT_KEY.matcher(name).find()) {
+            } else if (name.contains(PluginKeys.SNAPSHOT)
+                    && SNAPSHOT_KEY.matcher(name).find()) {
                 if (!value.isEmpty() && value.byteAt(0) == CHUNKED_SNAPSHOT) {
                     decoded.setProblem("The snapshot is stored in chunks, and is too large to show.");
                 } else {

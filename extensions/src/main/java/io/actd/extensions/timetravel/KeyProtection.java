@@ -108,7 +108,10 @@ public final class KeyProtection {
     /** Returns whether the key lists an entity that has a journal. */
     private boolean isPersistenceId(String name) {
         var parts = name.split(PluginKeys.JOURNAL_ID, 2);
-        return parts.length == 2 && neighbors.has(parts[0] + PluginKeys.JOURNAL + parts[1] + PluginKeys.SEPARATOR + PluginKeys.HIGHEST, any -> true);
+        return parts.length == 2
+                && neighbors.has(
+                        parts[0] + PluginKeys.JOURNAL + parts[1] + PluginKeys.SEPARATOR + PluginKeys.HIGHEST,
+                        any -> true);
     }
 
     private static boolean isDurableState(KeyValue kv) {

@@ -33,7 +33,8 @@ final class PekkoKeys {
         var parts = name.split(PluginKeys.SEPARATOR, 2);
         if (parts.length == 1) return false;
         var folder = parts[0];
-        return (folder.contains(PluginKeys.JOURNAL) && OF_JOURNAL.matcher(parts[1]).matches())
+        return (folder.contains(PluginKeys.JOURNAL)
+                        && OF_JOURNAL.matcher(parts[1]).matches())
                 || (folder.contains(PluginKeys.SNAPSHOT)
                         && OF_SNAPSHOT.matcher(parts[1]).matches())
                 || (folder.contains(PluginKeys.SNAPSHOT_CHUNK)

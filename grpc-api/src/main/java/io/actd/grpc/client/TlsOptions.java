@@ -77,7 +77,9 @@ public record TlsOptions(
 
     /** Like {@link #context}, for one connection of {@link Sockets}. The engine sends and verifies the host's name. */
     SSLEngine engine(String host, int port, Sockets.Protocol protocol) throws IOException {
-        var context = protocol == Sockets.Protocol.HTTP_2 ? context() : ServerNameContext.wrap(builder().build());
+        var context = protocol == Sockets.Protocol.HTTP_2
+                ? context()
+                : ServerNameContext.wrap(builder().build());
         var engine = context.newEngine(ByteBufAllocator.DEFAULT, host, port);
         var parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");

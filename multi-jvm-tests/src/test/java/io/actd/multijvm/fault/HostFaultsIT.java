@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class HostFaultsIT extends ScenarioTestBase {
     @RegisterExtension
-    static final ClusterExtension CLUSTER = ClusterExtension.shared(
-            cluster -> cluster.inNetworkNamespaces().onPowerLossDisks().onRocksDb().start(3));
+    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster ->
+            cluster.inNetworkNamespaces().onPowerLossDisks().onRocksDb().start(3));
 
     @Override
     List<Scenario> scenarios() {

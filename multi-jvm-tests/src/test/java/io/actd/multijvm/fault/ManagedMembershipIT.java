@@ -107,7 +107,8 @@ class ManagedMembershipIT {
         var managed = settled(cluster, LONG_GRACE, LONG_GRACE);
         Load load = cluster.lightLoad(THINK_TIME);
         long before = managed.version();
-        for (ClusterMember member : TestSize.of(managed.voters().subList(0, 1), cluster.members().reversed())) {
+        for (ClusterMember member :
+                TestSize.of(managed.voters().subList(0, 1), cluster.members().reversed())) {
             managed.awaitCaughtUp(); // a voter that stops while another one lags hands over its vote
             member.stop();
             load.awaitWrites(20);

@@ -26,7 +26,8 @@ abstract class ScenarioTestBase {
         var wanted = System.getProperty("faults.scenario");
         if (wanted == null) return TestSize.of(sample(), scenarios());
         return scenarios().stream()
-                .filter(scenario -> Pattern.compile(wanted).matcher(scenario.name()).find())
+                .filter(scenario ->
+                        Pattern.compile(wanted).matcher(scenario.name()).find())
                 .toList();
     }
 

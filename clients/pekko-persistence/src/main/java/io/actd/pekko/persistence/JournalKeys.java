@@ -37,7 +37,8 @@ record JournalKeys(String prefix) {
         /** The sequence number at the end of a key. */
         static long sequence(KeyValue keyValue) {
             var key = keyValue.key();
-            return Long.parseLong(key.substring(key.length() - PluginKeys.NUMBER_DIGITS).toString(), 16);
+            return Long.parseLong(
+                    key.substring(key.length() - PluginKeys.NUMBER_DIGITS).toString(), 16);
         }
 
         Keys all() {

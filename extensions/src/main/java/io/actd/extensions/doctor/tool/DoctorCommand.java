@@ -77,7 +77,7 @@ public final class DoctorCommand extends ClientCommand {
 
     private static DiagnoseResponse diagnose(RpcClient.Settings settings) {
         return RpcClient.callWithoutQuorum(
-                    settings, ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance());
+                settings, ExtensionGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance());
     }
 
     /** A server without the method is etcd. That is an error of the operator, and not a finding about the cluster. */

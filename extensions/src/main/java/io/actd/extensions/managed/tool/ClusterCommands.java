@@ -59,7 +59,9 @@ public final class ClusterCommands extends CommandGroup {
             requireFormat("simple", "table", "json");
             if (changes < 0) throw badArguments("--changes must not be negative");
             var status = RpcClient.callWithoutQuorum(
-                    flags().settings(), ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance());
+                    flags().settings(),
+                    ExtensionGrpc.getClusterStatusMethod(),
+                    ClusterStatusRequest.getDefaultInstance());
             var report = new ClusterReport(status, changes);
             if (format().equals("json")) println(report.json());
             else print(report.text(format().equals("table") ? Table::toString : Table::toPlainString));

@@ -42,7 +42,9 @@ public final class StandbyCommands extends CommandGroup {
             requireArgs(0, 0, "standby status takes no arguments");
             requireFormat("simple", "json");
             var cluster = RpcClient.callWithoutQuorum(
-                    flags().settings(), ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance());
+                    flags().settings(),
+                    ExtensionGrpc.getClusterStatusMethod(),
+                    ClusterStatusRequest.getDefaultInstance());
             if (!cluster.hasStandby()) throw CommandException.error(EtcdError.NOT_A_STANDBY.text());
             var status = cluster.getStandby();
             var state = status.getState();

@@ -130,7 +130,8 @@ class MemoryConformanceTest {
                         || (each.method() == RpcMethods.RANGE && each.variant().varies("range_end")))
                 .forEach(all::add);
         // Consistency does not change the size of a response.
-        all.removeIf(each -> !transports.contains(each.transport()) || each.variant().varies("serializable"));
+        all.removeIf(
+                each -> !transports.contains(each.transport()) || each.variant().varies("serializable"));
         var cases = Case.sample(all);
         var small = new ArrayList<Case>();
         for (var each : cases) {

@@ -41,7 +41,9 @@ record FailedCheck(long seed, boolean crashed, String what) {
 
     /** Returns the name of the violated rule; empty if the seed failed in another way. */
     Optional<String> rule() {
-        if (crashed || INCONCLUSIVE.matcher(what).find() || JVM_ERROR.matcher(what).find()) return Optional.empty();
+        if (crashed
+                || INCONCLUSIVE.matcher(what).find()
+                || JVM_ERROR.matcher(what).find()) return Optional.empty();
         return RULE_NAMES.stream()
                 .flatMap(name -> name.matcher(what).results())
                 .map(found -> found.group(1))

@@ -66,10 +66,10 @@ class TimedScenariosTest {
         var missing = requiredEvents(candidates);
         missing.removeAll(requiredEvents(selected));
         while (!missing.isEmpty()) {
-            var best = Collections.max(candidates, Comparator.comparingLong(scenario -> requiredEvents(List.of(scenario))
-                    .stream()
-                    .filter(missing::contains)
-                    .count()));
+            var best = Collections.max(
+                    candidates, Comparator.comparingLong(scenario -> requiredEvents(List.of(scenario)).stream()
+                            .filter(missing::contains)
+                            .count()));
             selected.add(best);
             missing.removeAll(requiredEvents(List.of(best)));
         }

@@ -115,14 +115,16 @@ public final class Scenarios {
     /** A member gets no response from the member that it can reach, so no member wins a majority (§5.3). */
     public static final Scenario ONE_WAY_RING = stopsWrites("one-way ring", RING, 1, OUTAGE);
 
-    public static final Scenario PACKETS_LOST =
-            Scenario.named("a tenth of the packets lost").inject(LOSSY, ALL, 100).then(recovery());
+    public static final Scenario PACKETS_LOST = Scenario.named("a tenth of the packets lost")
+            .inject(LOSSY, ALL, 100)
+            .then(recovery());
 
     /** A member that comes back has all entries that it acknowledged (track record D14). */
     public static final Scenario ALL_LOSE_POWER = interrupts("all members lose power", POWER_LOSS);
 
-    public static final Scenario LEADER_DISK_FAILS =
-            Scenario.named("leader's disk fails").inject(DISK_ERRORS, LEADER, 1_000).then(recovery());
+    public static final Scenario LEADER_DISK_FAILS = Scenario.named("leader's disk fails")
+            .inject(DISK_ERRORS, LEADER, 1_000)
+            .then(recovery());
 
     /** Processes are killed, stopped, paused and replaced. */
     public static final List<Scenario> PROCESS_FAULTS = List.of(
