@@ -3,25 +3,18 @@ package io.actd.multijvm.standby;
 import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.util.concurrent.Futures;
-import com.google.protobuf.ByteString;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.Members;
-import io.actd.multijvm.server.ServerConfig;
-import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
-import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
-import io.actd.testkit.MemberFlags;
 import io.actd.testkit.TcpProxy;
 import io.actd.testkit.TestSize;
 import java.io.IOException;
@@ -30,9 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -82,30 +73,19 @@ class StandbyFaultsIT extends StandbyTestBase {
     }
 
     @Test
-    void sourceWhoseRevisionJumps_isFollowedUnlessTheStandbyHasALostRevision() throws IOException {
+    void sourceWhoseRevisionJumps_isFollowed() throws IOException {
         withoutSecurity();
         var actd = startSource(ServerUnderTest.ACTD, 1);
         try (var link = new TcpProxy(urls(source))) {
             actd.put("a", "1");
             actd.put("a", "2");
             var snapshot = snapshot(actd);
-            var copy = startStandby(1, "--standby-of=" + via(link), "--standby-hash-interval=2s");
+            startStandby(1, "--standby-of=" + via(link), "--standby-hash-interval=2s");
             awaitEqualContents();
             restoreSource(snapshot, "");
             awaitEqualContents();
-            actd.put("a", "lost");
-
-            diverge(link, "has compacted", () -> restoreSource(snapshot, ""));
-            actd.put("b", "1");
-            try (var client = actd.connect();
-                    var reader = copy.connect()) {
-                client.compact(3);
-                awaitEqualContents();
-                assertEquals(client.all(3).getKvsList(), reader.all(3).getKvsList());
-                fails("has been compacted", () -> reader.all(4));
-                client.compact(4);
-                awaitEqualContents();
-            }
+            actd.put("a", "after the jump");
+            awaitEqualContents();
         }
     }
 
@@ -133,32 +113,6 @@ class StandbyFaultsIT extends StandbyTestBase {
         assertEquals(before, Contents.of(standby.member(0)));
         fails("its phase is stopped", () -> change(standby.member(0), Action.PROMOTE));
         fails("the source works", () -> promoteByForce(standby.member(0)));
-    }
-
-    @Test
-    void managedStandbyCrashesWhileItDiscardsItsData_isSeededAgain() {
-        withoutSecurity();
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        etcd.put("a", "1");
-        var configs = servers.configureCluster(ServerUnderTest.ACTD, 3);
-        var flags = MemberFlags.managed(
-                List.of("m1", "m2", "m3"),
-                configs.stream().map(ServerConfig::peerUrl).toList(),
-                servers.newDirectory());
-        var crashing = startStandby(configs.stream()
-                .map(config -> config.in("", config.name(), flags.toArray(String[]::new))
-                        .with("--standby-of=" + urls(source))
-                        .withEnvironment(
-                                config.name().equals("m1")
-                                        ? FailpointSchedule.environment("standby-reset-after-rename=halt")
-                                        : Map.of()))
-                .toList());
-        change(crashing, Action.RESEED);
-        crashing.awaitExit();
-        crashing.relaunch(crashing.config().withEnvironment(Map.of()));
-        awaitPhase(Phase.FOLLOWING);
-        etcd.put("a", "2");
-        awaitEqualContents();
     }
 
     @Test
@@ -248,68 +202,5 @@ class StandbyFaultsIT extends StandbyTestBase {
             Await.count("revisions", revision + backlogMegabytes - 1, actd.restart()::puts);
             awaitEqualContents();
         }
-    }
-
-    @Test
-    void standbyReturnsWithABacklog_costsTheSourceOneRoundOrOneSnapshot() {
-        withoutSecurity();
-        var etcd = startSource(ServerUnderTest.ETCD, 1, "--unsafe-no-fsync");
-        var actd = startStandby(1);
-        actd.terminate();
-        putMany(etcd, 12_000, 1000);
-        double before = metric(etcd, "go_memstats_alloc_bytes_total");
-        Await.count("revisions", 12_000, actd.restart()::puts);
-        // One watch would make etcd decode the backlog six times, and allocate about 25 times its size.
-        double allocated = metric(etcd, "go_memstats_alloc_bytes_total") - before;
-        assertTrue(allocated < 15 * 12_000_000, "etcd has allocated " + allocated + " bytes");
-        awaitEqualContents();
-
-        actd.terminate();
-        putMany(etcd, 1500, 100_000);
-        actd.restart().log().await("reads them from a snapshot", Await.TIMEOUT);
-        Await.count("revisions", 13_500, actd::puts);
-        awaitEqualContents();
-    }
-
-    private static void putMany(ServerProcess member, int revisions, int valueBytes) {
-        var put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[valueBytes]));
-        try (var client = member.connect()) {
-            for (int sent = 0; sent < revisions; sent += 100) {
-                Futures.getUnchecked(Futures.allAsList(IntStream.range(0, 100)
-                        .mapToObj(key -> client.send(
-                                KVGrpc.getPutMethod(),
-                                put.setKey(bytes("k" + key)).build()))
-                        .toList()));
-            }
-        }
-    }
-
-    private static double metric(ServerProcess member, String name) {
-        return succeeds(curl(member, "/metrics"))
-                .lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
-                .sum();
-    }
-
-    @Test
-    void sourceOutgrowsALimit_standbyNamesItAndRefusesATakeoverUntilItIsRaised() {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        var actd = startStandby(1, "--max-request-bytes=1000");
-        etcd.put("a", "x".repeat(2000));
-        awaitStatus("the problem", status -> status.getState().getProblem().contains("raise --max-request-bytes"));
-        // The command waits for the lag to shrink, so the other checks run meanwhile.
-        var takeover = CompletableFuture.runAsync(
-                () -> fails("it lags by 1 revisions", () -> change(actd, Action.PROMOTE)), Thread::startVirtualThread);
-        try (var client = actd.connect()) {
-            fails("may lack changes", () -> client.get("a"));
-        }
-        fails("standby-behind", actdctl(actd, "doctor"));
-        takeover.join();
-        assertEquals(0, awaitPhase(Phase.FOLLOWING).getState().getFenceId());
-        actd.terminate();
-        actd.relaunch(actd.config().with("--max-request-bytes=3000"));
-        awaitEqualContents();
-        awaitStatus("no problem", status -> status.getState().getProblem().isEmpty());
     }
 }

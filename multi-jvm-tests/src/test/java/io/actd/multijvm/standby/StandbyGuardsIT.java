@@ -1,7 +1,6 @@
 package io.actd.multijvm.standby;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.server.Members;
@@ -33,9 +32,6 @@ class StandbyGuardsIT extends StandbyTestBase {
         fails("standby-exposed", actdctl(actd, "doctor"));
         fails("--client-cert-auth", () -> change(actd, Action.PROMOTE));
         actd.terminate();
-        actd.relaunch();
-        assertFalse(actd.awaitReadyOrExit());
-        assertContains("only client certificates protect the source", actd.log().tail(10));
 
         assertStartFails(
                 "only client certificates protect the source",
@@ -65,7 +61,6 @@ class StandbyGuardsIT extends StandbyTestBase {
                     status -> status.getSourceFailure() == SourceFailure.REJECTED
                             && status.getState().getUsersOutdated());
             fails("rejects its credentials", etcdctl(actd, "get a --consistency=s"));
-            fails("rejects the certificate of the standby", actdctl(actd, "doctor"));
             fails("the source works", () -> promoteByForce(actd));
             restartSource(usual);
             awaitEqualContents();

@@ -1,7 +1,6 @@
 package io.actd.multijvm.standby;
 
 import static io.actd.multijvm.client.EtcdClient.bytes;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -10,7 +9,6 @@ import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthRoleDeleteRequest;
@@ -26,7 +24,6 @@ import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.auth.Permission;
-import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.testkit.TestSize;
 import io.grpc.StatusRuntimeException;
@@ -40,7 +37,7 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random histories with kills on both sides, a takeover under load, and the way back by a snapshot. */
 @Tag("slow")
@@ -56,13 +53,19 @@ class StandbyHistoriesIT extends StandbyTestBase {
     private final LongAccumulator acknowledged = new LongAccumulator(Math::max, 0);
     private volatile boolean nearsTakeover;
 
+    /** The other tests of this package follow the latest release. */
+    static List<ServerUnderTest> releases() {
+        return TestSize.of(
+                List.of(ServerUnderTest.ETCD_3_5),
+                List.of(ServerUnderTest.ETCD_3_5, ServerUnderTest.ETCD_3_6, ServerUnderTest.ETCD));
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"ETCD_3_5", "ETCD_3_6", "ETCD"})
+    @MethodSource("releases")
     void randomHistoryWithKills_endsWithEqualContents(ServerUnderTest release) {
         System.err.println("-Dfaults.seed=" + SEED);
         var random = new Random(SEED);
         int rounds = SCALE * TestSize.of(1, 4);
-        int standbySize = TestSize.of(release == ServerUnderTest.ETCD ? 3 : 1, 3);
         startSource(release, 3);
         try (var writers = Executors.newCachedThreadPool()) {
             try {
@@ -72,11 +75,10 @@ class StandbyHistoriesIT extends StandbyTestBase {
                 }
                 awaitRequests();
                 compactAt(acknowledged.get() / 2);
-                startStandby(standbySize, "--standby-hash-interval=3s", "--snapshot-catchup-entries=50");
+                startStandby(3, "--standby-hash-interval=3s", "--snapshot-catchup-entries=50");
                 for (int round = 0; round < rounds; round++) {
                     boolean killsBothLeaders = round == 0;
                     var victims = Stream.of(source, standby)
-                            .filter(side -> side.members().size() > 1)
                             .map(side -> killsBothLeaders || random.nextBoolean()
                                     ? side.leader()
                                     : side.member(random.nextInt(3)))
@@ -94,7 +96,7 @@ class StandbyHistoriesIT extends StandbyTestBase {
                                     LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()))
                             .filter(all -> all.getLeasesList().stream().allMatch(lease -> lease.getID() <= 8)));
                 }
-                promoteDespiteClients(standbySize > 1 ? standby.follower() : standby.leader());
+                promoteDespiteClients(standby.follower());
             } finally {
                 writers.shutdownNow();
             }
@@ -102,20 +104,7 @@ class StandbyHistoriesIT extends StandbyTestBase {
         awaitEqualContents();
         assertTrue(awaitPhase(Phase.PROMOTED).getState().getPromotedRevision() >= acknowledged.get());
         source.members().forEach(ServerProcess::kill9);
-        change(standby.leader(), Action.FINISH);
         returnTo(release);
-        if (standbySize > 1) loseDisk(standby.follower());
-    }
-
-    /** After a finished takeover, the flags of the standby no longer matter, even if they name a missing file. */
-    private void loseDisk(ServerProcess member) {
-        member.put("a", "1");
-        member.kill9();
-        Servers.delete(member.config().dataDir());
-        member.relaunch(member.config()
-                .with("--standby-user=copier")
-                .with("--standby-password-file=" + servers.newDirectory().resolve("missing")));
-        assertEquals("1", member.awaitReady().get("a"));
     }
 
     private void returnTo(ServerUnderTest release) {

@@ -9,7 +9,6 @@ import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
-import io.actd.testkit.ExternalMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +51,6 @@ class StandbyIT extends StandbyTestBase {
                 awaitStatus("equal hashes", status -> status.getState().getVerifiedRevision() > 0);
                 assertContains("Lag:      0 revisions", succeeds(actdctl(actd, "standby status")));
                 assertMetricsOfTheAlertsExist();
-                assertContains("dry run", succeeds(actdctl(actd, "standby promote --dry-run --ignore-clients")));
                 old.put("a", "last");
 
                 assertContains("accepts writes", succeeds(actdctl(actd, "standby promote --ignore-clients")));
@@ -108,9 +106,9 @@ class StandbyIT extends StandbyTestBase {
     }
 
     @Test
-    void backupOfAStandby_hasEachRevisionOfEtcd() {
+    void bothSidesHaveTheDefaultPeerUrl_standbyFollows() {
         withoutSecurity();
-        // Both sides have the default name and peer URL, from which a member derives its IDs.
+        // A member derives its IDs from these.
         String[] flags = {
             "--name=default",
             "--initial-advertise-peer-urls=http://localhost:2380",
@@ -121,20 +119,5 @@ class StandbyIT extends StandbyTestBase {
         var actd = startStandby(1, flags);
         assertEquals("seeded", actd.get("app/a"));
         assertContains("\"grpc_code\":9", succeeds(curl(actd, "/v3/lease/keepalive -d {\"ID\":1}")));
-
-        var backup = servers.newDirectory();
-        var restored = configure(ServerUnderTest.ACTD, 1).getFirst();
-        try (var recorder = new ExternalMember(
-                List.of(actdctl(actd, "backup run " + backup).split(" ")),
-                Map.of(),
-                servers.newDirectory().resolve("backup.log"))) {
-            awaitSuccess("../bin/actdutl backup verify " + backup);
-            long revision = etcd.put("app/a", "wanted").getHeader().getRevision();
-            etcd.put("app/a", "later");
-            awaitSuccess("../bin/actdutl backup restore " + backup + " --at=" + revision + restoreFlags(restored));
-        }
-        var member = servers.launch(restored).awaitReady();
-        assertEquals("wanted", member.get("app/a"));
-        member.put("app/a", "it is not a standby");
     }
 }

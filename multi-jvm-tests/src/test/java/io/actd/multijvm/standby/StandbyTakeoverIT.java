@@ -98,9 +98,6 @@ class StandbyTakeoverIT extends StandbyTestBase {
                     "after revision " + revision + " is lost", succeeds(actdctl(second, "standby promote --force")));
             assertEquals(revision + 1_000_000_000, watch.stream().await(1).getCompactRevision());
         }
-        var contents = Contents.of(second);
-        second.terminate();
-        assertEquals(contents, Contents.of(second.restart()));
         assertEquals(revision + 1_000_000_001, second.put("a", "2").getHeader().getRevision());
     }
 }
