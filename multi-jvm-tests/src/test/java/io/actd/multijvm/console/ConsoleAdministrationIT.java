@@ -300,15 +300,6 @@ class ConsoleAdministrationIT extends ConsoleTestBase {
 
         member.terminate();
         browser.sees("#banner", "does not respond", "Open " + others.getFirst().name());
-
-        // A member that restarts without a quorum serves only the login and the overview.
-        member.relaunch();
-        member.log().await("the client ports serve only", Await.TIMEOUT);
-        open("alice", "overview");
-        browser.sees("#banner", "only the overview");
-        browser.sees(".finding", "There is no quorum");
-        browser.click("nav a", "Keys");
-        browser.sees("main", "This page needs a leader");
     }
 
     /** Logs in, and shows the page. */

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Lists;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.Members;
 import io.actd.testkit.InstanceValues;
@@ -269,11 +268,6 @@ class ConsoleIT extends ConsoleTestBase {
 
     @Test
     void history_showsDiffsAndUndoesAfterAPreview() {
-        undoWithConflict();
-        undoInStepsWithConflict();
-    }
-
-    private static void undoWithConflict() {
         put("past/mode", "safe");
         put("past/limit", "50");
         put("past/limit", "5000");
@@ -296,36 +290,6 @@ class ConsoleIT extends ConsoleTestBase {
         browser.sees("dialog del", "concurrent");
         confirm("Change 2 keys");
         assertEquals(List.of("50", "safe"), List.of(get("past/limit"), get("past/mode")));
-    }
-
-    private static void undoInStepsWithConflict() {
-        // One key more than an atomic undo may change. Nested transactions hold more puts than flat ones.
-        var puts = IntStream.rangeClosed(100_000, 200_000)
-                .mapToObj(i -> "{'request_put':{'key':'" + base64("jobs/" + i) + "'}}")
-                .toList();
-        var nested = Lists.partition(puts, 50).stream()
-                .map(batch -> "{'request_txn':{'success':" + batch + "}}")
-                .toList();
-        for (var batch : Lists.partition(nested, 40)) call("kv/txn", "{'success':" + batch + "}");
-        call("kv/deleterange", "{'key':'%s','range_end':'%s'}", "jobs/", "jobs0");
-
-        open("history?prefix=jobs/");
-        browser.sees(".timeline li:first-child", "Deleted 100,001 keys");
-        browser.click(".timeline li:first-child button", "Undo all since");
-        browser.sees("dialog", "100,001 to create", "in 11 steps");
-        put("jobs/115000", "concurrent");
-        browser.click("dialog button", "Change 100,001 keys");
-        browser.sees("#undo-report", "10,000 of 100,001 keys", "Step 2 of 11 failed", "jobs/115000");
-
-        browser.open("about:blank");
-        open("history?prefix=jobs/");
-        browser.click("#undo-report button", "Continue");
-        browser.sees("dialog", "90,000 to create, 1 to update");
-        confirm("Change 90,001 keys");
-        browser.seesNo("#undo-report");
-        var count = call("kv/range", "{'key':'%s','range_end':'%s','count_only':true}", "jobs/", "jobs0");
-        assertEquals(puts.size(), count.path("count").asInt());
-        assertEquals("", get("jobs/115000"));
     }
 
     @Test

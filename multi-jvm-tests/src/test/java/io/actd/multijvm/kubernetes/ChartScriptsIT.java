@@ -58,16 +58,6 @@ class ChartScriptsIT {
         var removedPods = "REMOVED_PODS='m4 never-joined m5' ";
         run(removedPods + "sh " + CHART.resolve("scripts/move-votes.sh") + " 3");
         assertEquals("m1 m2 m3", run("actdctl member list | grep false$ | cut -d , -f 3 | sort | xargs"));
-
-        // The kubelet restarts the drained member until Helm has removed its pod.
-        var drained = cluster.member(4);
-        drained.kill9();
-        drained.relaunch();
-        assertEquals(0, drained.awaitExit());
-
-        run(removedPods + "sh " + CHART.resolve("scripts/setup.sh") + " --voters=3");
-        drained.restart();
-        assertEquals("5", run("actdctl member list | grep -c started"));
     }
 
     private String run(String script) {

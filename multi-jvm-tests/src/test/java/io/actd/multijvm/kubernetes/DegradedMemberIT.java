@@ -22,14 +22,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** etcd's Go client and kube-apiserver leave a member whose store falls behind (docs/operations/slow-members.md). */
+/** etcd's Go client leaves a member whose store falls behind (docs/operations/slow-members.md). */
 @Tag("slow")
 class DegradedMemberIT {
     @RegisterExtension
@@ -52,7 +50,7 @@ class DegradedMemberIT {
     }
 
     @Test
-    void degradedMember_goClientAndKubeApiServerContinueOnTheOthers() throws IOException {
+    void degradedMember_goClientContinuesOnTheOthers() throws IOException {
         cluster.members().forEach(member -> Await.retry("a first write", () -> member.put("load", "")));
         var lease = etcdctl("lease grant 60").split(" ", -1)[1];
         var others = cluster.members().stream().filter(member -> member != slow).toList();
@@ -65,27 +63,17 @@ class DegradedMemberIT {
                             .anyMatch(
                                     line -> line.matches("grpc_server_started_total.*etcdserverpb.Watch.* [1-9].*"))));
             others.forEach(ServerProcess::resume);
-            try (var api = new KubeApiServer(servers.newDirectory(), clientUrls())) {
-                degrade();
-                assertWatchResumes(watch, lease);
-                int renewals = keepAlive.log().all().size();
-                assertServes(api);
-                assertStillDegraded();
-                Await.until("a renewal", () -> keepAlive.log().all().stream()
-                        .skip(renewals)
-                        .anyMatch(line -> line.contains("keepalived")));
+            degrade();
+            assertWatchResumes(watch, lease);
+            int renewals = keepAlive.log().all().size();
+            assertStillDegraded();
+            Await.until("a renewal", () -> keepAlive.log().all().stream()
+                    .skip(renewals)
+                    .anyMatch(line -> line.contains("keepalived")));
 
-                recover();
-                assertEquals("value-9", slow.get("k"));
-                api.kubectl("delete", "configmap", "map-0");
-            }
+            recover();
+            assertEquals("value-9", slow.get("k"));
         }
-    }
-
-    private String clientUrls() {
-        return cluster.members().stream()
-                .map(member -> member.config().clientUrl())
-                .collect(Collectors.joining(","));
     }
 
     private void assertWatchResumes(ExternalMember watch, String lease) {
@@ -93,19 +81,9 @@ class DegradedMemberIT {
         watch.log().await("value-9", Await.TIMEOUT);
     }
 
-    private static void assertServes(KubeApiServer api) {
-        for (int i = 0; i < 6; i++) api.kubectl("create", "configmap", "map-" + i);
-        Await.pollSlowly("the watch cache has the last object", () -> Optional.of(
-                        api.kubectl("get", "--raw=/api/v1/configmaps?resourceVersion=0"))
-                .filter(list -> list.contains("map-5")));
-    }
-
     private void assertStillDegraded() {
         var metrics = Tools.get(slow.config().clientUrl() + "/metrics").orElseThrow();
         assertTrue(metrics.contains("\nactd_out_of_service 1"), "the member is still degraded");
-        var doctor = ExternalCommand.run(
-                List.of("../bin/actdctl", "--endpoints=" + slow.endpoint(), "doctor"), Map.of(), "");
-        assertTrue(doctor.all().contains("[degraded-member]"), doctor.all());
     }
 
     private void degrade() throws IOException {

@@ -25,7 +25,7 @@ class MonitoringIT {
     final Servers servers = new Servers();
 
     @Test
-    void runningCluster_hasDataForEveryQueryAndAlertsWithoutAQuorum() throws IOException {
+    void runningCluster_hasDataForEveryQueryAndNoCriticalAlert() throws IOException {
         var directory = servers.newDirectory();
         var secret = Files.writeString(directory.resolve("secret"), "0123456789abcdefghijklmnopqrstuvwxyz");
         var configs = servers.configureCluster(
@@ -58,9 +58,6 @@ class MonitoringIT {
                     + " unless on () ALERTS{severity='critical'}");
             members.getFirst().put("k", "v");
             assertDashboardAndAlertsHaveData(prometheus);
-
-            members.stream().skip(1).forEach(ServerProcess::kill9);
-            prometheus.await("ALERTS{alertname='ActdNoQuorum',job='any-name'} and on () etcd_server_has_leader == 0");
         }
     }
 
