@@ -21,14 +21,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/actd-cluster} as in the README: the leader is killed while a client writes and another client watches. */
+/** How {@code bin/actd-cluster} stops its members. {@link ReadmeIT} uses the cluster that it starts. */
 @Tag("slow")
 class ActdClusterIT {
     private static final List<String> NAMES = List.of("m1", "m2", "m3");
@@ -63,7 +62,7 @@ class ActdClusterIT {
     }
 
     @Test
-    void leaderKilled_writesContinueAndWatchMissesNothing() throws Exception {
+    void killAndSigint_stopTheMembers() throws Exception {
         Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no such script");
         // A test run in the background ignores SIGINT, and its child processes would inherit that.
         Process cluster = launch(
@@ -71,53 +70,14 @@ class ActdClusterIT {
         List<String> all = endpoints();
         Await.until("all serve", () -> etcdctl(all, "endpoint", "health").exitCode() == 0);
         for (String name : NAMES) assertTrue(status(name).startsWith(name + " is running as "));
-        int index = leader(all);
-        String leader = NAMES.get(index);
-        List<String> others = new ArrayList<>(all);
-        others.remove(index);
 
-        launch(
-                "watch.log",
-                Etcd.binary("etcdctl"),
-                "--endpoints",
-                String.join(",", all),
-                "watch",
-                "--prefix",
-                "key",
-                "-w=fields");
-        LogLines watched = LogLines.of(dir.resolve("watch.log"));
-        Await.until("the watch is there", () -> {
-            etcdctl(all, "put", "key", "first");
-            return watched.find(line -> line.contains("\"first\"")).isPresent();
-        });
-        put(all, "key1");
-        assertEquals(0, command("kill", leader).exitCode());
-        assertEquals(leader + " is down", status(leader));
-        for (int i = 2; i < 20; i++) put(others, "key" + i);
-        assertEquals(0, command("start", leader).exitCode());
-        Await.until(
-                "it reads what it missed",
-                () -> etcdctl(List.of(all.get(index)), "get", "key19").out().equals("key19\nv\n"));
-        assertTrue(command("start", leader).all().contains(leader + " is already running"));
-        watched.await("\"key19\"", Await.TIMEOUT);
-        List<Long> revisions = watched.all().stream()
-                .filter(line -> line.startsWith("\"ModRevision\" : "))
-                .map(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                .toList();
-        assertEquals(
-                LongStream.rangeClosed(revisions.get(0), revisions.get(revisions.size() - 1))
-                        .boxed()
-                        .toList(),
-                revisions,
-                "every revision once");
-        Await.until("equal hashes", () -> haveEqualHashes(all));
+        assertEquals(0, command("kill", "m1").exitCode());
+        assertEquals("m1 is down", status("m1"));
+        String exit = LogLines.of(dir.resolve("cluster.log")).await("exited with status 137", Await.TIMEOUT);
+        assertTrue(exit.startsWith("m1 | "), exit);
 
         stopWithSigint(cluster);
         for (String name : NAMES) assertEquals(name + " is down", status(name));
-        LogLines clusterLog = LogLines.of(dir.resolve("cluster.log"));
-        assertTrue(clusterLog
-                .find(line -> line.startsWith(leader + " | ") && line.contains("exited with status 137"))
-                .isPresent());
     }
 
     /** Sends SIGINT only to the script, which must stop the members itself. */
@@ -127,32 +87,6 @@ class ActdClusterIT {
         assertTrue(cluster.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it ends");
         assertEquals(0, cluster.exitValue());
         Await.until("nothing is left", () -> descendants.stream().noneMatch(ProcessHandle::isAlive));
-    }
-
-    /** Puts the key; tries again until it succeeds. */
-    private static void put(List<String> endpoints, String key) {
-        Await.until(key + " is put", () -> etcdctl(endpoints, "put", key, "v").exitCode() == 0);
-    }
-
-    private static boolean haveEqualHashes(List<String> endpoints) {
-        List<String> hashes = etcdctl(endpoints, "endpoint", "hashkv")
-                .out()
-                .lines()
-                .map(line -> line.substring(line.indexOf(", ")))
-                .toList();
-        return hashes.size() == endpoints.size() && hashes.stream().distinct().count() == 1;
-    }
-
-    private static int leader(List<String> endpoints) {
-        return Await.value("a leader", () -> {
-            List<String> lines =
-                    etcdctl(endpoints, "endpoint", "status").out().lines().toList();
-            return IntStream.range(0, lines.size())
-                    .filter(i -> lines.size() == endpoints.size())
-                    .filter(i -> lines.get(i).contains(", true, false, "))
-                    .boxed()
-                    .findFirst();
-        });
     }
 
     private String status(String name) {

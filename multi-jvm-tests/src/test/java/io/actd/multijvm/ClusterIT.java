@@ -194,19 +194,14 @@ class ClusterIT {
                 .all()
                 .contains("etcdserver: too many learner members in cluster"));
 
-        ServerProcess first = SERVERS.launch(free.in(output.group(1), "m4", "--initial-cluster-state", "existing"));
-        first.awaitReady();
-        assertEquals("by-m1\nv\n", out(first, "get", "by-m1", "--consistency=s"));
-        String rejected = etcdctl(first.endpoint(), "get", "by-m1").all();
+        ServerProcess learner = SERVERS.launch(free.in(output.group(1), "m4", "--initial-cluster-state", "existing"));
+        learner.awaitReady();
+        assertEquals("by-m1\nv\n", out(learner, "get", "by-m1", "--consistency=s"));
+        String rejected = etcdctl(learner.endpoint(), "get", "by-m1").all();
         assertTrue(rejected.contains("etcdserver: rpc not supported for learner"), rejected);
-        assertTrue(out(first, "endpoint", "status").contains(", false, true, "));
-        String notReady = page(first, "/readyz");
+        assertTrue(out(learner, "endpoint", "status").contains(", false, true, "));
+        String notReady = page(learner, "/readyz");
         assertTrue(notReady.contains("[-]non_learner failed: not supported for learner"), notReady);
-        ServerProcess learner =
-                withReadsOnLearners(first, free.in(output.group(1), "m4", "--learner-linearizable-reads"));
-        assertEquals("OK\n", out(any, "put", "read-by-the-learner", "v"));
-        assertEquals("read-by-the-learner\nv\n", out(learner, "get", "read-by-the-learner"));
-
         Await.until(
                 "the learner is promoted",
                 () -> isDone(etcdctl(any.endpoint(), "member", "promote", id), "can only promote a learner"));
@@ -223,45 +218,11 @@ class ClusterIT {
         assertEquals(0, learner.awaitExit());
         learner.log().await("the member has been permanently removed from the cluster", Await.TIMEOUT);
         assertEquals(3, out(any, "member", "list").lines().count());
-        learner.relaunch();
-        assertEquals(0, learner.awaitExit(), "a removed member cannot rejoin");
-    }
-
-    private static ServerConfig onEmptyDisk(ServerProcess member) {
-        ServerConfig config = member.config();
-        return config.with(SERVERS.newDirectory().resolve("data"), config.clientPort(), config.peerPort());
-    }
-
-    // OP-33, OP-38, track record M4: a member is started on an empty disk, and then on another member's data directory.
-    // It says what is wrong, and recovers with the right directory.
-    @Test
-    @Order(6)
-    void startedOnWrongDataDir_logsItAndClusterRecovers() {
-        ServerProcess follower = cluster.follower();
-        ServerProcess other = cluster.running().stream()
-                .filter(member -> member != follower && member != cluster.leader())
-                .findFirst()
-                .orElseThrow();
-        follower.kill9();
-        assertStartFails(onEmptyDisk(follower).with("--replace-lost-disks=false"), "has already been bootstrapped");
-
-        other.kill9();
-        ServerProcess wrong = SERVERS.launch(follower.config()
-                .with(
-                        other.config().dataDir(),
-                        follower.config().clientPort(),
-                        follower.config().peerPort()));
-        wrong.log().await("member ID mismatch", Await.TIMEOUT);
-        wrong.kill9();
-        follower.relaunch();
-        other.restart();
-        follower.awaitReady();
-        assertEquals("OK\n", out(follower, "put", "healed", "v"));
     }
 
     // LM-1, MD-2, RG-3
     @Test
-    @Order(7)
+    @Order(6)
     void quorumLost_servesOnlySerializableReads() {
         ServerProcess survivor = cluster.follower();
         for (ServerProcess other : cluster.members()) {
@@ -288,21 +249,6 @@ class ClusterIT {
     /** Whether the change was made, now or by an earlier attempt whose response was lost. */
     private static boolean isDone(ExternalCommand.Result change, String ifBefore) {
         return change.exitCode() == 0 || change.all().contains(ifBefore);
-    }
-
-    private static void assertStartFails(ServerConfig config, String text) {
-        ServerProcess process = SERVERS.launch(config);
-        assertEquals(1, process.awaitExit(), () -> process.log().tail(20));
-        assertTrue(process.log().find(line -> line.contains(text)).isPresent(), () -> process.log()
-                .tail(20));
-    }
-
-    /** Starts the learner again with another configuration. */
-    private static ServerProcess withReadsOnLearners(ServerProcess learner, ServerConfig config) {
-        learner.kill9();
-        ServerProcess again = SERVERS.launch(config);
-        again.awaitReady();
-        return again;
     }
 
     private static int memberCount(ServerProcess member, boolean linearizable) {

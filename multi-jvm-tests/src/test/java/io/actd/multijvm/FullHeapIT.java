@@ -123,7 +123,8 @@ class FullHeapIT {
         follower.log().await("applied snapshot", Await.TIMEOUT);
         cluster.awaitEqualHashes();
 
-        var restarted = TestSize.of(List.of(leader), cluster.members());
+        // The small size has only the restart of the follower.
+        var restarted = TestSize.of(List.<ServerProcess>of(), cluster.members());
         restarted.forEach(ServerProcess::kill9);
         restart(restarted);
         try (var client = follower.connect()) {

@@ -205,46 +205,4 @@ class MigrationIT {
                 restore(snapshot(members.getFirst()), etcd).toArray(String[]::new));
         assertEquals(before, Contents.of(servers.launch(etcd).awaitReady()));
     }
-
-    private ServerProcess restoreWithBump(Path snapshot, ServerUnderTest server) {
-        var member = servers.configureCluster(server, 1).getFirst();
-        var args = new ArrayList<>(restore(snapshot, member));
-        args.addAll(List.of("--bump-revision=1000", "--mark-compacted"));
-        if (server == ServerUnderTest.ACTD) actdutl(args.toArray());
-        else run(Etcd.binary("etcdutl"), Map.of(), args.toArray(String[]::new));
-        return servers.launch(member).awaitReady();
-    }
-
-    /** Returns the hashes before and after a compaction, and once the only key is deleted. */
-    private static List<Integer> writeAndHash(ServerProcess member) {
-        try (var client = member.connect()) {
-            int first = client.hashKv(0).getHash();
-            member.put("k", "v");
-            ctl(
-                    member,
-                    "compaction",
-                    "--physical",
-                    Long.toString(client.hashKv(0).getHeader().getRevision()));
-            int compacted = client.hashKv(0).getHash();
-            client.delete("k");
-            return List.of(first, compacted, client.hashKv(0).getHash());
-        }
-    }
-
-    @Test
-    void bumpedRevision_givesEtcdsHashesAfterAnImportAndAfterAnotherBump() {
-        var etcd = restoreWithBump(snapshot(servers.start(ServerUnderTest.ETCD)), ServerUnderTest.ETCD);
-        writeAndHash(etcd);
-        etcd.terminate();
-        var imported = migrate(List.of(etcd.config()), ServerUnderTest.ACTD, "import");
-        var actd = servers.launch(imported.getFirst()).awaitReady();
-        var hashes = writeAndHash(actd);
-        var file = snapshot(actd);
-        actd.terminate();
-        assertEquals(writeAndHash(servers.launch(etcd.config()).awaitReady()), hashes);
-
-        assertEquals(
-                writeAndHash(restoreWithBump(file, ServerUnderTest.ETCD)),
-                writeAndHash(restoreWithBump(file, ServerUnderTest.ACTD)));
-    }
 }

@@ -25,6 +25,8 @@ import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -142,8 +144,15 @@ class PreviousFilesIT {
     }
 
     private static void awaitSaved(long revision) {
-        Await.pollSlowly("the backup has revision " + revision, () -> BackupIT.saved(backup)
-                .filter(saved -> saved >= revision));
+        Await.pollSlowly("the backup has revision " + revision, () -> saved().filter(saved -> saved >= revision));
+    }
+
+    /** The newest revision that can be restored from the backup. */
+    private static Optional<Long> saved() {
+        var command = List.of(ACTDCTL, "backup", "list", backup.toString(), "-w", "json");
+        var result = ExternalCommand.run(command, Map.of(), "");
+        var last = Pattern.compile("\"lastRevision\":(\\d+)").matcher(result.out());
+        return last.find() ? Optional.of(Long.parseLong(last.group(1))) : Optional.empty();
     }
 
     private static ServerConfig restore(String kind, Path source) {

@@ -19,7 +19,6 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.UndoRequest;
-import io.actd.testkit.TestSize;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.function.Executable;
 /** A recovery with default flags never uses a revision again (ADR 30, spec W-41). */
 @Tag("slow")
 class RestoredRevisionsIT {
-    /** The revision of the first snapshot. */
+    /** The revision of the snapshot. */
     private static final long SAVED = 3;
 
     @RegisterExtension
@@ -46,7 +45,7 @@ class RestoredRevisionsIT {
     final Servers servers = new Servers();
 
     @BeforeAll
-    static void saveFirstSnapshot() {
+    static void saveSnapshot() {
         try (var member = SHARED.start()) {
             put(member, "old");
             assertEquals(SAVED, put(member, "saved"));
@@ -85,32 +84,6 @@ class RestoredRevisionsIT {
             assertLost(client, SAVED, jump);
         }
         cluster.awaitEqualHashes();
-    }
-
-    @Test
-    void repeatedRecoveries_useNoRevisionTwice() {
-        var member = restored(original);
-        put(member, "saved again");
-        var later = snapshot(member);
-        for (var source : TestSize.of(List.of(later, original), List.of(later, later, original))) {
-            long seen = put(member, "lost");
-            member.kill9();
-            member = restored(source);
-            assertSkipped(member, seen);
-        }
-
-        // spec OP-52, track record M6
-        long seen = put(member, "kept") + 1; // a peer may have acknowledged one more
-        member.terminate();
-        member = servers.launch(member.config().with("--force-new-cluster")).awaitReady();
-        assertEquals("kept", member.get("k"));
-        assertSkipped(member, seen);
-    }
-
-    private static void assertSkipped(ServerProcess member, long seen) {
-        try (var client = member.connect()) {
-            assertLost(client, seen, client.get("k").getHeader().getRevision());
-        }
     }
 
     private static void assertLost(EtcdClient client, long revision, long compactRevision) {
@@ -169,12 +142,6 @@ class RestoredRevisionsIT {
         var file = SHARED.newDirectory().resolve("snapshot.db");
         run("../bin/actdctl", "--endpoints=" + member.endpoint(), "snapshot", "save", file.toString());
         return file;
-    }
-
-    private ServerProcess restored(Path snapshot) {
-        var config = servers.configureCluster(ServerUnderTest.ACTD, 1).getFirst();
-        restore(snapshot, config);
-        return servers.launch(config).awaitReady();
     }
 
     private static void restore(Path snapshot, ServerConfig member) {

@@ -14,9 +14,6 @@ import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.SharedCluster;
-import io.actd.protocol.api.ClusterGrpc;
-import io.actd.protocol.api.MemberAddRequest;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestSize;
@@ -37,11 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,14 +46,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * §7). A member that restarts without a quorum serves the status, and stays unusable for etcd's clients (spec MD-7, ADR
  * 21).
  */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class StartIT {
     private static final String HEALTHY = "{\"health\":\"true\",\"reason\":\"\"}200";
     private static final String ACTDCTL = "../bin/actdctl";
-
-    @RegisterExtension
-    static final SharedCluster SINGLE = new SharedCluster(owner -> new Members<>(List.of(owner.start())));
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -73,7 +63,6 @@ class StartIT {
 
     // spec OP-30: a member that waits for a majority shows its metrics and health, but serves no clients yet
     @Test
-    @Order(1)
     void twoMembersStartAndStop_serveClientsOnlyWithAQuorum(@TempDir Path temporary) throws Exception {
         var url = "http://127.0.0.1:" + Ports.free();
         var management = "http://127.0.0.1:" + Ports.free();
@@ -112,7 +101,7 @@ class StartIT {
                 "--listen-metrics-urls=" + url,
                 "--listen-management-urls=" + management));
         assertWaitsForQuorum(m1, url, management);
-        assertClientsUseOtherEndpoint(m1, SINGLE.members().member(0));
+        assertClientsUseOtherEndpoint(m1, servers.start());
 
         m2.relaunch();
         members.forEach(ServerProcess::awaitReady);
@@ -231,29 +220,6 @@ class StartIT {
                 done
                 """);
         assertEquals("<4>{\"level\":\"warn\"\n{\"level\":\"warn\"\n", output);
-    }
-
-    // spec OP-35: the only member died before the voter added to it was started. Neither can start without the other.
-    @Test
-    @Order(2)
-    void addedVoter_joinsMemberThatLacksQuorum() {
-        ServerProcess first = SINGLE.members().member(0);
-        ServerConfig added = servers.configure(ServerUnderTest.underTest());
-        var cluster = first.name() + "=" + first.config().peerUrl() + ",second=" + added.peerUrl();
-        first.put("k", "v");
-        try (EtcdClient client = first.connect()) {
-            client.call(
-                    ClusterGrpc.getMemberAddMethod(),
-                    MemberAddRequest.newBuilder().addPeerURLs(added.peerUrl()).build());
-        }
-        first.kill9();
-        first.relaunch();
-        ServerProcess second = servers.launch(added.in(cluster, "second", "--initial-cluster-state", "existing"));
-        first.awaitReady();
-        second.awaitReady();
-        assertEquals("v", second.get("k"));
-        Members.awaitEqualHashes(List.of(first, second));
-        SINGLE.discard();
     }
 
     /** Polls slowly, because each request starts a process. */

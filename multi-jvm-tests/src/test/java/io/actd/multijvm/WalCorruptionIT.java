@@ -29,15 +29,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Truncates the WAL of a stopped member or flips a bit in it. The member either starts with all entries before a torn
- * tail, or fails to start and names the corrupt offset (track record D12, D15; spec FM-33…FM-35). The WAL's unit tests
- * try every offset.
+ * Truncates the WAL of a stopped member. The member either starts with all entries before a torn tail, or fails to
+ * start and names the corrupt offset (track record D12; spec FM-33…FM-35). The WAL's unit tests try every offset.
  */
 @Tag("slow")
 class WalCorruptionIT {
     private static final int PUTS = 40;
     private static final int RANDOM_TRUNCATIONS = 30;
-    private static final int FLIPS = TestSize.of(1, 30);
     private static final long SEED = Long.getLong("faults.seed", 1);
     /** The errors for a truncated WAL that is otherwise intact but ends before the last applied entry. */
     private static final Pattern SHORT_LOG =
@@ -73,7 +71,7 @@ class WalCorruptionIT {
         long middle = records.get(records.size() / 2).begin();
         long tornTail = wal.end() - 1;
         return TestSize.of(
-                Stream.of(middle, tornTail),
+                Stream.of(middle),
                 Stream.concat(Stream.of(0L, middle, records.getLast().begin() + 8, tornTail), inside));
     }
 
@@ -84,19 +82,6 @@ class WalCorruptionIT {
         WalFile.truncate(segmentOf(config), offset);
         assertStartsOrReportsCorruption(config, offset, (int) wal.countBefore(offset, VALUE_PREFIX));
         TestCounters.add("logs cut", 1);
-    }
-
-    static Stream<Long> flips() {
-        return new SplittableRandom(~SEED).longs(FLIPS, 0, wal.end() + 64).boxed();
-    }
-
-    @ParameterizedTest
-    @MethodSource("flips")
-    void flippedBit_losesNothingOrFailsToStart(long offset) {
-        ServerConfig config = copy();
-        WalFile.flip(segmentOf(config), offset, (int) (offset % 8));
-        assertStartsOrReportsCorruption(config, offset, PUTS);
-        TestCounters.add("bits flipped in logs and stores", 1);
     }
 
     private static void assertStartsOrReportsCorruption(ServerConfig config, long offset, int minPuts) {

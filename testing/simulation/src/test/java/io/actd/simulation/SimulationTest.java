@@ -64,7 +64,7 @@ class SimulationTest {
             Plan.mixed(107, 3), // the same
             Plan.mixed(15, 3), // duplicated forwarded proposals
             Plan.mixed(70, 3), // the same
-            Plan.mixed(464, 1), // StartIT: a voter could not join the only member that waited for it
+            Plan.mixed(464, 1), // MembershipChangeTest: a voter could not join the only member that waited for it
             Plan.mixed(683, 1), // the same
             Plan.mixed(
                     987, 1), // LessorResponsesTest: a leader that was removed renewed a lease the next one had revoked
