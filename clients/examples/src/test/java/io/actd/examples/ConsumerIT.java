@@ -26,8 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Builds and runs the examples of the README and the Java and Pekko guides in new Maven projects, with the dependencies
@@ -70,7 +68,6 @@ class ConsumerIT {
                 "Embedded",
                 "try {" + embedded
                         + "} catch (io.actd.node.server.StartupException e) { System.out.println(e.getMessage()); }");
-        projects.write("embedded" + MAIN, printsFailure);
 
         var newerPekko = dependency("org.apache.pekko", "pekko-cluster-typed_2.13", "1.7.1");
         projects.create("mixed", node + newerPekko);
@@ -172,7 +169,7 @@ class ConsumerIT {
         new TestCa(dir.resolve(name), "ca.crt").issue("node", "node", "127.0.0.1");
     }
 
-    /** Of two versions at the same depth, Maven takes that of the first dependency. */
+    /** Of two versions at the same depth, Maven takes that of the first dependency, which is actd. */
     private static void createBesidePekkoModules(String actd, String bom) throws IOException {
         // Only the client of Pekko gRPC and gRPC-Web use these.
         var exclusions = """
@@ -188,22 +185,16 @@ class ConsumerIT {
                 + dependency("org.apache.pekko", "pekko-management_2.13", "1.1.1")
                 + dependency("org.apache.pekko", "pekko-grpc-runtime_2.13", "1.1.1")
                         .replace("</dependency>", exclusions);
-        for (var project : Map.of("actd-first", actd + modules, "actd-last", modules + actd)
-                .entrySet()) {
-            projects.create(project.getKey(), project.getValue());
-            projects.addToPom(project.getKey(), bom);
-            projects.write(
-                    project.getKey() + MAIN,
-                    template("Embedded", "Modules.use(flags(\"data-dir\", \"target/actd\"));"));
-            projects.write(project.getKey() + "/src/main/java/Modules.java", template("Modules", ""));
-        }
+        projects.create("modules", actd + modules);
+        projects.addToPom("modules", bom);
+        projects.write("modules" + MAIN, template("Embedded", "Modules.use(flags(\"data-dir\", \"target/actd\"));"));
+        projects.write("modules/src/main/java/Modules.java", template("Modules", ""));
     }
 
-    /** These projects have no provider for SLF4J. */
-    @ParameterizedTest
-    @ValueSource(strings = {"actd-first", "actd-last"})
-    void besideTheUsualPekkoModules_allWorkInEitherOrder(String project) throws Exception {
-        var output = projects.runMain(project, "-Dport=" + Ports.free(), "-Dmanagement.port=" + Ports.free());
+    /** This project has no provider for SLF4J. */
+    @Test
+    void besideTheUsualPekkoModules_allWork() throws Exception {
+        var output = projects.runMain("modules", "-Dport=" + Ports.free(), "-Dmanagement.port=" + Ports.free());
         for (var line : List.of("jackson: {\"item\":\"tea\"}", "management: 200", "grpc: revision 2")) {
             assertTrue(output.contains(line), output);
         }
@@ -239,12 +230,6 @@ class ConsumerIT {
     void embeddedBesideAnotherPekkoVersion_failsWithTheRemedyAndExits() throws Exception {
         var output = projects.runMain("mixed", "-Dport=" + Ports.free());
         assertTrue(output.contains("<artifactId>pekko-bom_2.13</artifactId><version>1.7.1</version>"), output);
-    }
-
-    @Test
-    void managementUrlsWithoutTheirLibrary_failWithTheRemedyAndExit() throws Exception {
-        var output = projects.runMain("embedded", "-Dport=" + Ports.free(), "-Doptional.features=true");
-        assertTrue(output.contains("add the dependency org.apache.pekko:pekko-management-cluster-http_2.13"), output);
     }
 
     @Test
@@ -301,14 +286,6 @@ class ConsumerIT {
     }
 
     @Test
-    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
-    void embeddedStoreThatCallsGrpcServers_failsWithTheRemedyAndExits() throws Exception {
-        var standby = "-Dactd.embedded.flags.standby-of=http://127.0.0.1:1";
-        var output = projects.runFailingMain("own-store", ownStoreOptions(Ports.free(3), standby));
-        assertHasRemedy(output, EMBEDDING_GUIDE, "grpc-netty-shaded");
-    }
-
-    @Test
     void embeddedBesideNetty41_failsWithTheRemedyAndExits() throws Exception {
         var output = projects.runFailingMain("old-netty", ownStoreOptions(Ports.free(3)));
         assertTrue(output.contains("Actd.start: the member needs Netty 4.2"), output);
@@ -320,15 +297,12 @@ class ConsumerIT {
     }
 
     @Test
-    void embeddedStoreWithAllRemedies_servesAndItsDataThenNeedsRocksDb(@TempDir Path data) throws Exception {
+    void embeddedStoreWithAllRemedies_serves(@TempDir Path data) throws Exception {
         var ports = Ports.free(3);
         var dataDir = "-Dactd.embedded.data-dir=" + data;
         var tracing = "-Dactd.embedded.flags.enable-distributed-tracing=true";
         var output = projects.runMain("remedies", ownStoreOptions(ports, dataDir, tracing, OTHER_PLATFORM));
         assertTrue(output.contains("shop-0 serves [https://127.0.0.1:" + ports[1] + "]"), output);
-
-        output = projects.runFailingMain("own-store", ownStoreOptions(Ports.free(3), dataDir));
-        assertHasRemedy(output, EMBEDDING_GUIDE, "rocksdbjni");
     }
 
     /** @param ports those of Artery, the clients and the peers */

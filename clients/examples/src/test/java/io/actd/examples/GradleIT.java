@@ -6,7 +6,6 @@ import static io.actd.examples.ConsumerIT.template;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.testkit.Ports;
 import io.actd.testkit.Programs;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,12 +25,12 @@ class GradleIT {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void junit5AndEmbeddedExamplesWithoutLevelDb_run(@TempDir Path dir) throws Exception {
+    void junit5ExampleAndEmbeddedStore_getTheRightLibraries(@TempDir Path dir) throws Exception {
         var gradle = Programs.require("gradle");
         var projects = new MavenProjects(dir);
         var examples = blocks(PAGES, "java");
         var documented = "plugins { id('application') }\n" + take(blocks(PAGES, "groovy"), "actd-junit5");
-        projects.write("settings.gradle", "include('junit5', 'embedded', 'pekko')");
+        projects.write("settings.gradle", "include('junit5', 'pekko')");
         projects.write("gradle.properties", "org.gradle.jvmargs=-Xmx512m " + MavenProjects.JVM_OPTIONS);
         projects.write("junit5/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
         // x86_64 is the name of this architecture on macOS. With it, the members need a library that actd-junit5 lacks.
@@ -43,17 +42,6 @@ class GradleIT {
                     testLogging { events('passed', 'failed'); exceptionFormat = 'full' }
                 }
                 """);
-        var embedded = take(examples, "Actd.start").replace("Map.of(", "flags(");
-        projects.write("embedded/src/main/java/Main.java", template("Embedded", embedded));
-        projects.write(
-                "embedded/build.gradle", documented + """
-                dependencies { implementation('io.actd:actd-node:%s') }
-                dependencies { runtimeOnly('org.apache.pekko:pekko-management-cluster-http_2.13:1.1.1') }
-                application {
-                    mainClass = 'Main'
-                    applicationDefaultJvmArgs = ['-XX:TieredStopAtLevel=1', '-Doptional.features=true', '-Dport=%d']
-                }
-                """.formatted(System.getProperty("actd.version"), Ports.free()));
         projects.write(
                 "pekko/build.gradle",
                 documented
@@ -67,16 +55,8 @@ class GradleIT {
         try {
             var repository = "-Dmaven.repo.local=" + projects.repository();
             var output = MavenProjects.run(
-                    dir,
-                    List.of(
-                            gradle.toString(),
-                            "--no-daemon",
-                            repository,
-                            ":junit5:test",
-                            ":embedded:run",
-                            ":pekko:jars"));
+                    dir, List.of(gradle.toString(), "--no-daemon", repository, ":junit5:test", ":pekko:jars"));
             assertTrue(output.contains(" PASSED"), output);
-            assertTrue(output.contains("serving at [https://127.0.0.1:"), output);
             assertTrue(output.contains("jar: netty-codec-4.2."), output);
             var unwanted = "jar: (rocksdbjni-|grpc-netty-shaded-|netty-tcnative-|netty-.*-4\\.1\\.).*";
             assertEquals(

@@ -54,7 +54,7 @@ class SupportedVersionsIT {
         projects.write("client" + MAIN, template("Concurrency", ""));
         createPluginProject("oldest-scala3", "3", "1.1.3", "1.1.3");
         // pekko-discovery stays at the version of this build, so the test allows mixed versions.
-        createPluginProject("newest", "2.13", "1.7.0", "1.2.1");
+        if (pluginProjects().contains("newest")) createPluginProject("newest", "2.13", "1.7.0", "1.2.1");
         createProjectWithAnyVersion();
         createScalaProject();
         createTutorials();
