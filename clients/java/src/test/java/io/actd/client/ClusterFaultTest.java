@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs three members as processes. While clients write and hold a session, the leader, which also serves a watch, is
@@ -164,8 +164,13 @@ class ClusterFaultTest {
         }
     }
 
+    /** {@code ProcessesIT} and {@code AuctionServiceIT} also use the client while processes of actd fail. */
+    static List<ServerUnderTest> targets() {
+        return TestSize.of(List.of(ServerUnderTest.ETCD), List.of(ServerUnderTest.values()));
+    }
+
     @ParameterizedTest
-    @EnumSource(ServerUnderTest.class)
+    @MethodSource("targets")
     void leaderFails_noCallHangsAndEachEventArrivesOnce(ServerUnderTest target) throws Exception {
         start(target);
         makeLeader(members.getFirst());

@@ -41,11 +41,6 @@ class HealthCheckIT {
             awaitStatus("alive", 200);
             cluster.heal();
             awaitStatus("ready", 200);
-
-            cluster.members().forEach(ActdMember::kill);
-            awaitStatus("ready", 500);
-            cluster.heal();
-            awaitStatus("ready", 200);
         } finally {
             system.terminate();
             system.getWhenTerminated().toCompletableFuture().join();

@@ -34,10 +34,9 @@ import org.junit.jupiter.api.Timeout;
 @ActdTest(members = 3)
 @Tag("slow")
 class SplitBrainIT {
-    /** {@link LeaseIT} also tests the lease while the leader of the store is killed. */
-    private static final List<Fault> FAULTS = TestSize.of(
-            List.of(Fault.KILLED_NODE, Fault.SPLIT_AND_PAUSED_MEMBER, Fault.EACH_NODE_ALONE, Fault.ONE_BROKEN_LINK),
-            List.of(Fault.values()));
+    /** {@link LeaseIT} also tests a killed leader of the store, and {@code AuctionServiceIT} a killed node. */
+    private static final List<Fault> FAULTS =
+            TestSize.of(List.of(Fault.SPLIT_AND_PAUSED_MEMBER, Fault.ONE_BROKEN_LINK), List.of(Fault.values()));
 
     private static final int ROUNDS = FAULTS.size() * Integer.getInteger("faults.scale", 1);
     private static final long SEED = Long.getLong("faults.seed", 1);

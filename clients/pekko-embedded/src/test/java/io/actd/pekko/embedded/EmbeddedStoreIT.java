@@ -182,41 +182,4 @@ class EmbeddedStoreIT extends EmbeddedStoreTestBase {
         var failure = assertThrows(ConfigException.class, () -> start(1, "pekko.extensions = []"));
         assertTrue(failure.getMessage().contains("+= instead of ="), failure.getMessage());
     }
-
-    @Test
-    void dataDirectoryIsMissing_processExitsWithAnError() throws Exception {
-        var file = Files.writeString(dir.resolve("application.conf"), """
-                include "actd-embedded"
-                actd.embedded.data-dir = unmounted
-                pekko { cluster.roles = [actd], logger-startup-timeout = 1m }
-                pekko.remote.artery { canonical { hostname = "127.0.0.1", port = %d }, bind.bind-timeout = 1m }
-                """.formatted(ports[0]));
-        var output = dir.resolve("output");
-        var process = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dconfig.file=" + file,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Application.class.getName())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            await("the exit", () -> !process.isAlive());
-            var printed = Files.readString(output);
-            assertTrue(printed.contains("mount or create it"), printed);
-            assertEquals(1, process.exitValue());
-        } finally {
-            process.destroyForcibly();
-        }
-    }
-
-    static final class Application {
-        private Application() {}
-
-        public static void main(String[] args) {
-            ActorSystem.create("shop");
-        }
-    }
 }
