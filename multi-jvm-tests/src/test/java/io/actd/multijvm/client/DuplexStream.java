@@ -16,7 +16,6 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
     private final ClientCall<Q, R> call;
     private final List<R> responses = new ArrayList<>(); // guarded by itself
     private volatile @Nullable Status closeStatus;
-    private volatile boolean stalled;
 
     private DuplexStream(ClientCall<Q, R> call) {
         this.call = call;
@@ -38,17 +37,6 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
     /** Signals that no more requests will be sent. */
     public void halfClose() {
         call.halfClose();
-    }
-
-    /** Stops reading after the next response, so that the server's buffers fill. */
-    public void stall() {
-        stalled = true;
-    }
-
-    /** Reads again after {@link #stall}. */
-    public void resume() {
-        stalled = false;
-        call.request(1);
     }
 
     /** All responses so far. */
@@ -109,7 +97,7 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
             synchronized (responses) {
                 responses.add(message);
             }
-            if (!stalled) call.request(1);
+            call.request(1);
         }
 
         @Override

@@ -14,9 +14,6 @@ import io.actd.multijvm.server.Servers;
 import io.actd.multijvm.wal.WalFile;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.testkit.Ports;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -225,26 +222,6 @@ public final class ClusterMember extends ServerProcess {
         WalFile wal = WalFile.newest(config().walDir());
         WalFile.Record middle = wal.records().get(wal.records().size() / 2);
         WalFile.flip(wal.path(), (middle.begin() + middle.end()) / 2, 0);
-    }
-
-    /**
-     * Flips a bit this many bytes after a key in each blob file that has it. The member must be down, and may not have
-     * stored the key yet.
-     */
-    public void flipBitInValue(String key, int offset) throws IOException {
-        assertFalse(isAlive(), this + " still runs");
-        boolean damaged = false;
-        try (var files = Files.walk(config().dataDir())) {
-            for (var blob :
-                    files.filter(file -> file.toString().endsWith(".blob")).toList()) {
-                var content = Files.readString(blob, StandardCharsets.ISO_8859_1);
-                int position = content.indexOf(key);
-                if (position < 0 || position + offset >= content.length()) continue;
-                WalFile.flip(blob, position + offset, 0);
-                damaged = true;
-            }
-        }
-        if (damaged) faults.record(Kind.STORE_DAMAGED);
     }
 
     /** Waits until the restarted member votes again. It must have logged where its WAL is corrupt. */

@@ -185,23 +185,21 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     }
 
     /** Prepares this many processes with managed membership and three voters, and starts none. */
-    public ManagedCluster managed(int size, String... flags) {
+    public ManagedCluster managed(int size) {
         assumeTrue(program != ServerUnderTest.ETCD, "only actd manages its membership");
         secure = false;
         var configs = configure(size);
         var peerUrls = configs.stream().map(ServerConfig::peerUrl).toList();
-        var all =
-                new ArrayList<>(MemberFlags.managed(ManagedCluster.INITIAL_MEMBERS, peerUrls, servers.newDirectory()));
-        all.addAll(List.of(flags));
+        var flags = MemberFlags.managed(ManagedCluster.INITIAL_MEMBERS, peerUrls, servers.newDirectory());
         managed = new ManagedCluster(
                 this,
                 configs.stream()
-                        .map(config -> config.in("", config.name(), withCommonFlags(all)))
+                        .map(config -> config.in("", config.name(), withCommonFlags(flags)))
                         .toList());
         return managed;
     }
 
-    /** The processes that {@link #managed(int, String...)} has prepared. */
+    /** The processes that {@link #managed(int)} has prepared. */
     public ManagedCluster managed() {
         return requireNonNull(managed);
     }
@@ -318,13 +316,6 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
         faults.record(Kind.PARTITION);
     }
 
-    /** Gives the links to and from the member this delay and this bandwidth. */
-    public void narrowLinks(ClusterMember member, Duration delay, long bitsPerSecond) {
-        assertTrue(proxies, "narrow links need withProxies()");
-        network.shape(member, delay, bitsPerSecond);
-        faults.record(Kind.NARROW_LINKS);
-    }
-
     /** Unplugs the member: all packets from and to it are silently dropped, including those of clients. */
     public void unplug(ClusterMember member) {
         member.awaitStatus();
@@ -354,8 +345,8 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     }
 
     /**
-     * Ends all partitions, delivers the data that they held back, reconnects unplugged members, widens narrow links,
-     * and stops packet loss.
+     * Ends all partitions, delivers the data that they held back, reconnects unplugged members, and stops packet
+     * loss.
      */
     private void healNetwork() {
         network.heal();

@@ -8,7 +8,6 @@ import io.actd.testkit.TcpProxy.Link;
 import io.actd.testkit.TcpProxy.Route;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,18 +59,8 @@ final class Network {
         Await.until("the partition holds back data", () -> blocked.stream().allMatch(Link::hasHeldBack));
     }
 
-    /** Delays and limits both directions of all links that this member has used. */
-    void shape(ClusterMember member, Duration delay, long bitsPerSecond) {
-        links.forEach((direction, link) -> {
-            if (direction.from.equals(member.name()) || direction.to.equals(member.name())) {
-                link.shape(delay, bitsPerSecond);
-            }
-        });
-    }
-
-    /** Opens all links, delivers the data that they have held back, and lifts their limits. */
+    /** Opens all links, and delivers the data that they have held back. */
     void heal() {
-        links.values().forEach(link -> link.shape(Duration.ZERO, 0));
         blocked.forEach(Link::open);
         blocked.clear();
     }

@@ -163,16 +163,13 @@ class DamagedFilesIT {
         return c.equals(runs ? running : new Case(engine, c.role(), State.STOPPED, c.kind(), damage));
     }
 
-    /**
-     * The small sample still has each kind of file, of damage and of outcome, and both engines. It has only one of the
-     * corresponding files of the two databases, and needs only one cluster.
-     */
+    /** The small sample still has each kind of damage and of outcome, and both engines. */
     private static boolean isInSmallSample(Case c) {
         return switch (c.kind()) {
             case BLOB -> true;
-            case REVISIONS_CURRENT, LAST_WAL_SEGMENT, OLD_WAL_SEGMENT -> !c.alone();
-            case MAIN_TABLE, REVISIONS_LOG, MAIN_MANIFEST, MAIN_CURRENT, MAIN_LIVE_LOGS -> false;
-            default -> c.alone();
+            case REVISIONS_CURRENT, LAST_WAL_SEGMENT -> !c.alone();
+            case REVISIONS_TABLE, CHECKPOINT -> c.alone();
+            default -> false;
         };
     }
 

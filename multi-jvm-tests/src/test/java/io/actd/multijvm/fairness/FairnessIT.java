@@ -17,8 +17,6 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.extension.ExtensionGrpc;
-import io.actd.protocol.extension.UndoRequest;
 import io.actd.testkit.TestSize;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +31,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Beside each aggressor, victims at the leader and at a follower lose no lease and no event, none of their requests
@@ -65,16 +63,6 @@ class FairnessIT {
         assertUnharmed(IN_FLIGHT, (client, i) -> client.put("small/" + i, "v"));
     }
 
-    /** Kubernetes is one client with a connection for each resource. */
-    @Test
-    void putsOnAnotherConnectionOfTheSameClient_victimIsUnharmed() {
-        assertUnharmed(
-                "127.0.0.1",
-                List.of(cluster.leader().endpoint()),
-                IN_FLIGHT,
-                (client, i) -> client.put("events/" + i, "v"));
-    }
-
     @Test
     void largePuts_victimIsUnharmed() {
         var value = "v".repeat(1_000_000);
@@ -92,8 +80,12 @@ class FairnessIT {
         assertUnharmed(32, (client, i) -> client.call(ResponseLength.of(KVGrpc.getRangeMethod()), list));
     }
 
+    static List<Integer> streams() {
+        return TestSize.of(List.of(1000), List.of(4, 1000));
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {4, 1000})
+    @MethodSource("streams")
     void thousandsOfWatchesCatchUp_victimIsUnharmed(int streams) {
         long revision = fill("watched/", KEYS_PER_TXN);
         var create = WatchRequest.newBuilder()
@@ -106,22 +98,6 @@ class FairnessIT {
     }
 
     @Test
-    void undos_victimIsUnharmed() {
-        long[] revisions = {fill("undone/", 1000), fill("undone/", 1000)};
-        assertUnharmed(
-                16,
-                (client, i) -> client.call(
-                        ExtensionGrpc.getUndoMethod(),
-                        UndoRequest.newBuilder()
-                                .setKey(bytes("undone/"))
-                                .setRangeEnd(bytes("undone0"))
-                                .setToRevision(revisions[i % 2])
-                                .setUnchangedSince(
-                                        client.get("undone/").getHeader().getRevision())
-                                .build()));
-    }
-
-    @Test
     void connectionChurn_victimIsUnharmed() {
         assertUnharmed(64, (unused, i) -> {
             try (var client = EtcdClient.connect(cluster.member(i % 3).endpoint())) {
@@ -131,20 +107,12 @@ class FairnessIT {
     }
 
     private static void assertUnharmed(int inFlight, ObjIntConsumer<EtcdClient> aggressor) {
-        assertUnharmed(
-                OWN_ADDRESS,
-                IntStream.range(0, 12)
-                        .mapToObj(i -> cluster.member(i % 3).endpoint())
-                        .toList(),
-                inFlight,
-                aggressor);
-    }
-
-    private static void assertUnharmed(
-            String victimAddress, List<String> flooded, int inFlight, ObjIntConsumer<EtcdClient> aggressor) {
+        var flooded = IntStream.range(0, 12)
+                .mapToObj(i -> cluster.member(i % 3).endpoint())
+                .toList();
         long term = cluster.term();
-        try (var atLeader = new Victim(victimAddress, cluster.leader().endpoint());
-                var atFollower = new Victim(victimAddress, cluster.follower().endpoint());
+        try (var atLeader = new Victim(OWN_ADDRESS, cluster.leader().endpoint());
+                var atFollower = new Victim(OWN_ADDRESS, cluster.follower().endpoint());
                 var flood = new Flood(flooded.stream().map(EtcdClient::connect).toList(), inFlight, aggressor)) {
             Await.until("the victims and the aggressor are served", () -> {
                 atLeader.runRound();

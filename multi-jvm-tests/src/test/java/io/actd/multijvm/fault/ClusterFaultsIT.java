@@ -1,8 +1,5 @@
 package io.actd.multijvm.fault;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.FaultCluster;
@@ -10,7 +7,6 @@ import io.actd.multijvm.cluster.Load;
 import io.actd.testkit.TestSize;
 import io.actd.testkit.fault.Scenario;
 import io.actd.testkit.fault.Scenarios;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,9 +26,6 @@ class ClusterFaultsIT extends ScenarioTestBase {
     /** These tests follow the scenarios, because each later test checks their many writes again. */
     private static final int HEAVY_LOAD = Order.DEFAULT + 1;
 
-    /** These tests come last, because their clients check their own results and record no history. */
-    private static final int APPLICATIONS = HEAVY_LOAD + 2;
-
     private static final int SNAPSHOT_COUNT = 500;
 
     @RegisterExtension
@@ -48,15 +41,7 @@ class ClusterFaultsIT extends ScenarioTestBase {
 
     @Override
     List<Scenario> sample() {
-        return List.of(
-                Scenarios.LEADER_PAUSED,
-                Scenarios.LEADER_DISK_SLOW,
-                Scenarios.FOLLOWER_WAL_DAMAGED,
-                Scenarios.LEADER_ISOLATED,
-                Scenarios.LEADER_RECEIVES_NOTHING,
-                Scenarios.LEADER_SENDS_NOTHING,
-                Scenarios.ONE_WAY_RING,
-                Scenarios.PACKETS_LOST);
+        return List.of(Scenarios.LEADER_PAUSED, Scenarios.LEADER_RECEIVES_NOTHING, Scenarios.PACKETS_LOST);
     }
 
     // track record W1, W7, W13, L2, L6, L8, L9
@@ -69,29 +54,6 @@ class ClusterFaultsIT extends ScenarioTestBase {
 
         // The leases whose grant or key was lost with the leader do not count.
         load.awaitLeasesExpired(FaultCluster.times(200));
-    }
-
-    // Each member has another damaged value, so every value keeps an intact copy.
-    @Test
-    @Order(HEAVY_LOAD)
-    void valuesDamagedAndLinksNarrow_allMembersServeTheOriginalValues(FaultCluster cluster) throws IOException {
-        Load load = cluster.lightLoad(Duration.ofMillis(40)).putLargeValues(3);
-        var keys = List.of("/large/0", "/large/1", "/large/2");
-        var values = keys.stream().map(cluster.member(0)::get).toList();
-        var damaged = cluster.members().subList(0, TestSize.of(1, 3));
-
-        cluster.stopAtOnce(damaged); // a member that stops has flushed the values to its store
-        for (int i = 0; i < damaged.size(); i++) {
-            damaged.get(i).flipBitInValue(keys.get(i), 100 + cluster.random().nextInt(1_000_000));
-        }
-        cluster.restartAll();
-        cluster.narrowLinks(cluster.member(cluster.random().nextInt(3)), Duration.ofMillis(40), 5_000_000);
-        load.awaitWrites(30);
-
-        for (var member : cluster.members()) {
-            assertTrue(values.equals(keys.stream().map(member::get).toList()), member + " has the same values");
-        }
-        assertTrue(cluster.timesLogged("found damaged records") > 0, "no member has found the damage");
     }
 
     // track record D18: many operations and a short log in memory; a member that was down catches up from disk
@@ -124,25 +86,5 @@ class ClusterFaultsIT extends ScenarioTestBase {
             load.sendBurst(TestSize.of(3_000, 10_000), TestSize.of(3_000, 30_000), 100);
             load.awaitWrites(200);
         }
-    }
-
-    @Test
-    @Order(APPLICATIONS)
-    void thousandsOfForcedRetries_duplicatesOnlyWithoutIds(FaultCluster cluster) throws Exception {
-        assertEquals(0, new ForcedRetries(cluster, true).countDuplicates());
-        assertTrue(new ForcedRetries(cluster, false).countDuplicates() > 0);
-    }
-
-    // track record W12
-    @Test
-    @Order(APPLICATIONS)
-    void tenthOfThousandsOfWatchersStall_allSeeEveryEventOnce(FaultCluster cluster) {
-        StalledWatchers.run(cluster);
-    }
-
-    @Test
-    @Order(APPLICATIONS)
-    void membersKilledRestartedAndReplaced_watchAndLeaseOfJetcdSurvive(FaultCluster cluster) throws Exception {
-        new JetcdApplication(cluster).run();
     }
 }

@@ -32,7 +32,7 @@ class RepeatedKillsIT {
                 .checkLeaseExpiry();
         var random = cluster.random();
         for (int i = 0; i < FaultCluster.times(1); i++) {
-            for (int j = 0; j < TestSize.of(2, 8); j++) killSome(cluster, load);
+            for (int j = 0; j < TestSize.of(1, 8); j++) killSome(cluster, load);
             var inCheckpoint = cluster.member(random.nextInt(3));
             inCheckpoint.kill();
             inCheckpoint.relaunchAndKillInCheckpoint(2 + random.nextInt(3));

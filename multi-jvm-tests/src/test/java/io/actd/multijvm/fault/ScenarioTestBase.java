@@ -19,7 +19,7 @@ abstract class ScenarioTestBase {
     /** The scenarios for which the subclass's cluster has the members and the devices. */
     abstract List<Scenario> scenarios();
 
-    /** Has each kind of fault of the {@link #scenarios} that no other test injects into real processes. */
+    /** The {@link #scenarios} in which the operating system can cause a failure that the simulation would not find. */
     abstract List<Scenario> sample();
 
     List<Scenario> selectedScenarios() {

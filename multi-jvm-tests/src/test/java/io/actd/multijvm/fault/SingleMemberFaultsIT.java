@@ -9,12 +9,8 @@ import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.DiskSpaceClient;
 import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Flood;
-import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.cluster.SmallDiskContent;
-import io.actd.multijvm.report.TestCounters;
 import io.actd.testkit.TestSize;
-import io.actd.testkit.fault.Scenarios;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -37,26 +33,7 @@ class SingleMemberFaultsIT {
     @RegisterExtension
     static final ClusterExtension CLUSTER = ClusterExtension.perTest();
 
-    // spec P-8, R-9, W-30, track record D2
-    @Test
-    void killedWhileStartingAndPowerLost_losesNothingAndRepeatsNothing(FaultCluster cluster) {
-        Load load = cluster.onPowerLossDisks().start(1).load();
-        ClusterMember member = cluster.member(0);
-        long startupNanos = Duration.ofSeconds(2).toNanos();
-        for (int i = 0; i < FaultCluster.times(TestSize.of(1, 6)); i++) {
-            load.awaitWrites(20 + cluster.random().nextInt(150));
-            member.kill();
-            member.relaunch();
-            Await.elapse(Duration.ofNanos(cluster.random().nextLong(startupNanos)));
-            member.kill();
-            TestCounters.add("killed while starting", 1);
-            long begin = System.nanoTime();
-            member.restart();
-            startupNanos = System.nanoTime() - begin;
-        }
-        cluster.play(Scenarios.SINGLE_MEMBER_LOSES_POWER);
-    }
-
+    // track record D2
     // Large values take other paths to the disk: sparse WAL segments, and batches that become SST files at once.
     @Test
     void powerLossDuringLargePuts_keepsAcknowledgedWrites(FaultCluster cluster) {

@@ -11,6 +11,7 @@ class SingleMemberKilledIT {
     @RegisterExtension
     static final ClusterExtension CLUSTER = ClusterExtension.perTest();
 
+    // spec P-8, R-9, W-30
     @Test
     void killedOnce_losesNoWrite(FaultCluster cluster) {
         cluster.start(1).load().awaitWrites(700);

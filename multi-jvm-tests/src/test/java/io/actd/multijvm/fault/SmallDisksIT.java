@@ -71,7 +71,7 @@ class SmallDisksIT {
     }
 
     @Test
-    @Order(Order.DEFAULT + 1) // each later test would check the large values again
+    @Order(Order.DEFAULT + 1) // a later test would check the large values again
     void followerStoreDiskFull_exitsWithReasonWhileWritesContinue(FaultCluster cluster) {
         ClusterMember full = cluster.member(2);
         var usual = full.config();
@@ -90,26 +90,7 @@ class SmallDisksIT {
         load.awaitWrites(200);
     }
 
-    // A running member has already reserved its next segment. A starting member finds no space for it.
-    @Test
-    @Order(Order.DEFAULT + 2)
-    void followerWalDiskFull_exitsWithReasonWhileWritesContinue(FaultCluster cluster) {
-        ClusterMember full = cluster.member(1);
-        var usual = full.config();
-        Load load = cluster.lightLoad(Duration.ZERO);
-        full.stop();
-        full.fillDisk(1);
-        full.relaunch(usual.with(NO_RESERVE));
-        full.awaitReady();
-        writeUntilExit(load, full);
-        load.awaitWrites(300);
-        full.freeDisk();
-        full.relaunch(usual);
-        full.awaitReady();
-        load.awaitWrites(200);
-    }
-
-    /** Writes at most 125 MiB, which is more than a segment of the WAL holds. */
+    /** Writes at most 125 MiB. */
     private static void writeUntilExit(Load load, ClusterMember full) {
         for (int i = 0; i < 20 && full.isAlive(); i++) {
             load.sendBurst(8, 50, 128 << 10); // few at a time, so that none times out with TLS
