@@ -345,8 +345,7 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     }
 
     /**
-     * Ends all partitions, delivers the data that they held back, reconnects unplugged members, and stops packet
-     * loss.
+     * Ends all partitions, delivers the data that they held back, reconnects unplugged members, and stops packet loss.
      */
     private void healNetwork() {
         network.heal();

@@ -67,9 +67,9 @@ class DegradedMemberIT {
             assertWatchResumes(watch, lease);
             int renewals = keepAlive.log().all().size();
             assertStillDegraded();
-            Await.until("a renewal", () -> keepAlive.log().all().stream()
-                    .skip(renewals)
-                    .anyMatch(line -> line.contains("keepalived")));
+            Await.until(
+                    "a renewal",
+                    () -> keepAlive.log().all().stream().skip(renewals).anyMatch(line -> line.contains("keepalived")));
 
             recover();
             assertEquals("value-9", slow.get("k"));
