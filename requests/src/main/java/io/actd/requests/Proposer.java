@@ -82,7 +82,7 @@ final class Proposer {
             return;
         }
         steps.runOn(permit.isLong() ? Work.PAGE : Work.READ, () -> {
-            if (permit.isLong()) command.requireBoundedWork(call.state());
+            if (permit.isLong()) command.requireBoundedWork(call.state(), call.permissions());
             if (verifies) {
                 member.state().proposals().verifyRecords(proposal.command, proposal.entry, call.permissions());
             }

@@ -33,7 +33,7 @@ public record CheckProtected(CheckProtectedRequest request) implements Query {
         }
     }
 
-    /** Requires the permission to write each key. */
+    /** Requires the permission to write each key. The keys that the check reads are authorized as it does so. */
     @Override
     public void authorize(Permissions caller, State state) {
         caller.requireUser();
@@ -48,10 +48,12 @@ public record CheckProtected(CheckProtectedRequest request) implements Query {
     @Override
     public Result read(State state, Permissions caller) {
         long revision = state.store().revision();
-        var protection = new KeyProtection(new Neighbors(state.store(), List.of(revision), request.getKvsList()));
+        var neighbors = new Neighbors(state.store(), caller, List.of(revision), request.getKvsList());
+        var protection = new KeyProtection(neighbors);
         var response = CheckProtectedResponse.newBuilder().setHeader(state.header(revision));
         for (var kv : request.getKvsList()) {
             if (!KeyProtection.isCandidate(Neighbors.text(kv.getKey()))) continue;
+            neighbors.requireRead(KeyRange.of(kv.getKey(), ByteString.EMPTY));
             var kind = protection.kindOf(change(kv, state, revision));
             if (kind != null) return Result.of(response.setKey(kv.getKey()).setReason(kind.harm));
         }

@@ -60,7 +60,7 @@ public record Undo(UndoRequest request) implements Command {
      * log. The result holds until the undo is applied, because any change to its range makes it fail.
      */
     @Override
-    public void requireBoundedWork(State state) {
+    public void requireBoundedWork(State state, Permissions caller) {
         var plan = new UndoPlan(request, state, state.store().revision());
         try {
             plan.check();
@@ -69,7 +69,7 @@ public record Undo(UndoRequest request) implements Command {
             return; // It fails later for the same reason, or it is a retry that gets its first result.
         }
         try {
-            plan.requireUnprotected();
+            plan.requireUnprotected(caller);
         } catch (ReadCompactedException e) {
             EtcdError.COMPACTED.throwIf(request.getToRevision() < state.store().compactedRevision());
             throw e;

@@ -1,5 +1,6 @@
 package io.actd.extensions.timetravel;
 
+import io.actd.statemachine.operation.Permissions;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.actd.persistence.mvcc.MvccStore;
@@ -93,14 +94,14 @@ final class UndoPlan {
     }
 
     /** Throws {@link RequestException} if the undo would change a {@link ProtectedKey}. Blocking I/O. */
-    void requireUnprotected() {
+    void requireUnprotected(Permissions caller) {
         forEach(
                 key -> KeyProtection.isCandidate(new String(key, StandardCharsets.ISO_8859_1)),
-                protection()::requireUnprotected);
+                protection(caller)::requireUnprotected);
     }
 
     /** Returns a check that takes its evidence from the keys before and after the undo. */
-    KeyProtection protection() {
-        return new KeyProtection(new Neighbors(store, List.of(revision, request.getToRevision()), List.of()));
+    KeyProtection protection(Permissions caller) {
+        return new KeyProtection(new Neighbors(store, caller, List.of(revision, request.getToRevision()), List.of()));
     }
 }

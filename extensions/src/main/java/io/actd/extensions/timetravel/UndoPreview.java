@@ -56,33 +56,33 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
         var events = new FirstEvents(request.getLimit());
         UndoResponse.Builder response;
         try {
-            response = preview(new UndoPlan(request, state, revision), events);
+            response = preview(new UndoPlan(request, state, revision), caller, events);
         } catch (RequestException e) {
             if (e.error() != EtcdError.UNDO_TOO_LARGE || !request.getAllowSteps()) throw e;
-            response = previewSteps(state, revision, events);
+            response = previewSteps(state, caller, revision, events);
         }
         // A compaction may have removed records while they were read.
         EtcdError.COMPACTED.throwIf(request.getToRevision() < state.store().compactedRevision());
         return Result.of(response.setHeader(state.header(revision)).addAllEvents(events.list()));
     }
 
-    private static UndoResponse.Builder preview(UndoPlan plan, FirstEvents events) {
+    private static UndoResponse.Builder preview(UndoPlan plan, Permissions caller, FirstEvents events) {
         plan.check();
-        var protection = plan.protection();
+        var protection = plan.protection(caller);
         return plan.forEach(change -> {
             protection.requireUnprotected(change);
             events.add(change);
         });
     }
 
-    private UndoResponse.Builder previewSteps(State state, long revision, FirstEvents events) {
+    private UndoResponse.Builder previewSteps(State state, Permissions caller, long revision, FirstEvents events) {
         var total = UndoResponse.newBuilder();
         var steps = new ArrayList<UndoResponse.Step>();
         long stepsBytes = 0;
         for (var key = request.getKey(); !key.isEmpty(); ) {
             EtcdError.DEADLINE_EXCEEDED.throwIf(
                     deadlineNanos != 0 && state.clock().clientNanoTime() - deadlineNanos > 0);
-            var step = previewStep(key, state, revision, events);
+            var step = previewStep(key, state, caller, revision, events);
             total.setCreated(total.getCreated() + step.getCreated())
                     .setUpdated(total.getUpdated() + step.getUpdated())
                     .setDeleted(total.getDeleted() + step.getDeleted())
@@ -100,7 +100,7 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
     }
 
     /** Previews the step that begins at this key. */
-    private UndoResponse.Step previewStep(ByteString key, State state, long revision, FirstEvents events) {
+    private UndoResponse.Step previewStep(ByteString key, State state, Permissions caller, long revision, FirstEvents events) {
         var step = UndoResponse.Step.newBuilder().setKey(key);
         var part = request.toBuilder().setKey(key);
         var next = new RangeHistory(state.store(), KeyRange.of(key, request.getRangeEnd()))
@@ -109,7 +109,7 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
             step.setNextKey(next);
             part.setRangeEnd(next);
         }
-        var counts = preview(new UndoPlan(part.build(), state, revision), events);
+        var counts = preview(new UndoPlan(part.build(), state, revision), caller, events);
         return step.setCreated(counts.getCreated())
                 .setUpdated(counts.getUpdated())
                 .setDeleted(counts.getDeleted())

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.protocol.extension.UndoRequest;
+import io.actd.protocol.extension.CheckProtectedRequest;
 import com.google.protobuf.ByteString;
 import io.actd.grpc.TestCalls;
 import io.actd.grpc.TestServer;
@@ -191,6 +193,32 @@ class ExtensionAccessTest {
                 ExtensionGrpc.newBlockingStub(root).diagnose(request).toString().contains("undo bob/mass/ --to"));
         var report = ExtensionGrpc.newBlockingStub(ann).diagnose(request).toString();
         assertTrue(report.contains("undo PREFIX --to") && !report.contains("bob"), report);
+    }
+
+    /** Ann may read the offset, but not the keys of an application beside it. */
+    @Test
+    void checkForProtectedKeys_revealsNothingAboutUnreadableKeys() {
+        var offset = bytes("projection/a/offset");
+        var grant = AuthRoleGrantPermissionRequest.newBuilder().setName("ann");
+        grant.getPermBuilder().setPermType(Permission.Type.READWRITE).setKey(offset);
+        AuthGrpc.newBlockingStub(root).roleGrantPermission(grant.build());
+        long written = KVGrpc.newBlockingStub(root)
+                .put(PutRequest.newBuilder().setKey(offset).setValue(bytes("7")).build())
+                .getHeader()
+                .getRevision();
+        var check = CheckProtectedRequest.newBuilder();
+        check.addKvsBuilder().setKey(offset).setValue(bytes("8"));
+        var undo = UndoRequest.newBuilder().setKey(offset).setToRevision(written - 1).setUnchangedSince(written);
+        var stub = ExtensionGrpc.newBlockingStub(ann);
+        List<Runnable> calls = List.of(
+                () -> stub.checkProtected(check.build()),
+                () -> stub.undo(undo.clone().setDryRun(true).build()),
+                () -> stub.undo(undo.build()));
+        for (var call : calls) {
+            var error = errorOf(call::run);
+            assertTrue(error.startsWith(DENIED + ": the check for protected keys must read \"projection-status/"), error);
+        }
+        assertEquals("", ExtensionGrpc.newBlockingStub(root).checkProtected(check.build()).getReason());
     }
 
     @Test

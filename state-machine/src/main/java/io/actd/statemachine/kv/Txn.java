@@ -120,7 +120,7 @@ public record Txn(TxnRequest request, PutOptions options) implements Command {
     }
 
     @Override
-    public void requireBoundedWork(State state) {
+    public void requireBoundedWork(State state, Permissions caller) {
         new TxnWork(request, state).requireBounded();
     }
 

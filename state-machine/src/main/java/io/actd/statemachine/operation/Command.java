@@ -64,7 +64,7 @@ public interface Command extends Operation {
      *
      * @throws io.actd.protocol.RequestException if it would
      */
-    default void requireBoundedWork(State state) {}
+    default void requireBoundedWork(State state, Permissions caller) {}
 
     /**
      * Returns the default instance of the response, from which that of a retry is rebuilt. A command whose policy is

@@ -73,13 +73,13 @@ class ProtectedKeyTest {
 
     private void assertRefused(String reason) {
         var refusal = assertThrows(RequestException.class, () -> new Undo(undoLast())
-                .requireBoundedWork(machine.state().current()));
+                .requireBoundedWork(machine.state().current(), Operations.root(machine.state())));
         assertTrue(refusal.getMessage().contains(reason), refusal.getMessage());
         assertEquals(refusal.toFailure(), Operations.read(machine.state(), new UndoPreview(undoLast(), 0)));
     }
 
     private void assertAccepted() {
-        new Undo(undoLast()).requireBoundedWork(machine.state().current());
+        new Undo(undoLast()).requireBoundedWork(machine.state().current(), Operations.root(machine.state()));
         ok(UndoResponse.class, Operations.read(machine.state(), new UndoPreview(undoLast(), 0)));
     }
 
