@@ -1,5 +1,6 @@
 package io.actd.statemachine.auth;
 
+import com.google.common.collect.TreeMultimap;
 import com.google.common.hash.Hashing;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
@@ -7,7 +8,6 @@ import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.statemachine.operation.State;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -28,11 +28,14 @@ public final class RevokedTokens {
     /** The expiry of each token, in milliseconds since the epoch. */
     private final NavigableMap<String, Long> expiries = new ConcurrentSkipListMap<>();
 
+    /** The same IDs by their expiry, so that a logout visits only the obsolete ones. Writer thread only. */
+    private final TreeMultimap<Long, String> byExpiry = TreeMultimap.create();
+
     RevokedTokens(BufferedBackend backend) {
         this.backend = backend;
         backend.forEach(Bucket.AUTH, (key, record) -> {
             var name = RecordCodec.text(key);
-            if (name.startsWith(PREFIX)) expiries.put(name, RecordCodec.uint64(record));
+            if (name.startsWith(PREFIX)) remember(name, RecordCodec.uint64(record));
         });
     }
 
@@ -72,13 +75,20 @@ public final class RevokedTokens {
 
     /** Adds a token, and removes those that have long expired. */
     void add(String id, long expiresMillis, long nowMillis) {
-        for (var entry : List.copyOf(expiries.entrySet())) {
-            if (!isObsolete(entry.getValue(), nowMillis)) continue;
-            backend.delete(Bucket.AUTH, RecordCodec.utf8(entry.getKey()));
-            expiries.remove(entry.getKey());
+        while (!byExpiry.isEmpty() && isObsolete(byExpiry.keySet().first(), nowMillis)) {
+            for (var obsolete : byExpiry.removeAll(byExpiry.keySet().first())) {
+                backend.delete(Bucket.AUTH, RecordCodec.utf8(obsolete));
+                expiries.remove(obsolete);
+            }
         }
         backend.put(Bucket.AUTH, RecordCodec.utf8(id), RecordCodec.uint64(expiresMillis));
-        expiries.put(id, expiresMillis);
+        remember(id, expiresMillis);
+    }
+
+    private void remember(String id, long expiresMillis) {
+        var earlier = expiries.put(id, expiresMillis);
+        if (earlier != null) byExpiry.remove(earlier, id);
+        byExpiry.put(expiresMillis, id);
     }
 
     private static boolean isObsolete(long expiresMillis, long nowMillis) {
