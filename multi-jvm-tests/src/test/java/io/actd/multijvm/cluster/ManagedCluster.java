@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -61,6 +62,11 @@ public final class ManagedCluster {
         return this;
     }
 
+    /** Starts all processes at once, and returns when the cluster {@linkplain #awaitHealthy is healthy}. */
+    public ManagedCluster start() {
+        return launch(unstarted.keySet().toArray(String[]::new)).awaitHealthy();
+    }
+
     /** Starts these processes at once, and returns when they look for the cluster or have found it. */
     public ManagedCluster launch(String... names) {
         var started = Stream.of(names)
@@ -98,6 +104,20 @@ public final class ManagedCluster {
                     && runningVoters(status).size() == VOTERS;
         });
         return this;
+    }
+
+    /**
+     * Waits until no member lags by more than one poll. A restarted member serves earlier, while it may still apply
+     * what was written during its start.
+     */
+    public void awaitCaughtUp() {
+        var previousIndex = new AtomicLong(Long.MAX_VALUE);
+        await("all members to catch up", status -> {
+            var applied = status.getMembersList().stream()
+                    .mapToLong(MemberStatus::getAppliedIndex)
+                    .summaryStatistics();
+            return applied.getMin() >= previousIndex.getAndSet(applied.getMax());
+        });
     }
 
     /** Waits until the cluster has one voter for each of these zones, which must be sorted. */

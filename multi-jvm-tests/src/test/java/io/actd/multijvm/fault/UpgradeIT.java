@@ -8,6 +8,7 @@ import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.ServerVersion;
+import io.actd.testkit.TestSize;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +58,23 @@ class UpgradeIT {
         Await.until(
                 "the cluster version rises", () -> cluster.members().stream().anyMatch(UpgradeIT::hasRaisedVersion));
         load.awaitWrites(WRITES);
+        load.awaitExtensionsUsed();
+    }
+
+    @Test
+    void managedRollingUpgradeUnderLoad_keepsThreeVoters(FaultCluster cluster) {
+        var managed = cluster.withPreviousBuild()
+                .managed(TestSize.of(3, 4), "--voter-grace-period=30m")
+                .start();
+        Load load = cluster.lightLoad(Duration.ofMillis(100));
+
+        for (ClusterMember member : cluster.members().reversed()) {
+            managed.awaitCaughtUp();
+            switchBuild(ServerUnderTest.ACTD, member, load);
+            managed.awaitHealthy();
+        }
+
+        managed.awaitMembers(cluster.members().stream().map(ClusterMember::name).toArray(String[]::new));
         load.awaitExtensionsUsed();
     }
 
