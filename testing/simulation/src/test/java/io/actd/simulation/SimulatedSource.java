@@ -55,6 +55,9 @@ final class SimulatedSource {
     /** Whether the source rejects the credentials of the standby. */
     boolean rejects;
 
+    /** Whether streams lose their responses, while other calls work. */
+    boolean silencesStreams;
+
     /** Runs for each request that raises an alarm, after it has been sent. */
     Runnable onFence = () -> {};
 
@@ -257,7 +260,7 @@ final class SimulatedSource {
 
         private int receive(Message response) {
             if (!reader.isAlive()) close();
-            isSilent |= cutOff.contains(standby);
+            isSilent |= silencesStreams || cutOff.contains(standby);
             if (!isSilent) {
                 var prefix = ByteString.copyFrom(new byte[1])
                         .concat(ByteString.copyFrom(Ints.toByteArray(response.getSerializedSize())));

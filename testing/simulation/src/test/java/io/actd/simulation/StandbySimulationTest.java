@@ -4,6 +4,7 @@ import static io.actd.simulation.StandbyClusters.revisionOf;
 import static io.actd.simulation.StandbyClusters.serving;
 import static io.actd.simulation.StandbyClusters.stateOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -38,6 +39,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -196,6 +198,52 @@ class StandbySimulationTest {
             new StandbyClients(clusters).start(clusters.source);
             assertContains("calls just now", command(clusters, Action.PROMOTE));
             assertEquals(0, clusters.state().getFenceId());
+        }
+    }
+
+    @Test
+    void standbyLags_takeoverIsRefusedBeforeTheFence() {
+        try (var clusters = following(1)) {
+            clusters.link.onFence = () -> clusters.violations.add("the source was fenced");
+            clusters.link.silencesStreams = true;
+            assertTrue(acceptsWrites(clusters, clusters.source));
+            var read = RangeRequest.newBuilder().setKey(KEY).build();
+            var refusal = clusters.call(clusters.standby.getFirst(), read).exceptionNow();
+            assertContains("may lack changes", refusal.getMessage());
+            assertContains("it lags by 1 revisions", command(clusters, Action.PROMOTE));
+            assertEquals(Phase.FOLLOWING, clusters.state().getPhase());
+            assertEquals(0, clusters.state().getFenceId());
+
+            clusters.link.onFence = () -> {};
+            clusters.link.silencesStreams = false;
+            clusters.await(
+                    "the last revision", RECOVERY, () -> revisionOf(clusters.standby) == revisionOf(clusters.source));
+            assertContains("accepts writes", command(clusters, Action.PROMOTE));
+        }
+    }
+
+    /** The crash leaves the new store with the old WAL. */
+    @ParameterizedTest
+    @EnumSource(names = {"KILLED", "POWER_LOST"})
+    void memberCrashesWhileItDiscardsItsData_isSeededAgain(Host.ExitCause cause) {
+        try (var clusters = following(1)) {
+            var member = clusters.standby.getFirst();
+            var clients = new StandbyClients(clusters);
+            clients.put(clusters.source.getFirst());
+            clusters.await("the copy", RECOVERY, () -> revisionOf(clusters.standby) == 2);
+            long incarnation = member.api().disk().incarnation().id();
+            var reseed = StandbyChangeRequest.newBuilder().setAction(Action.RESEED);
+            member.crashes().atFailpoint("standby-reset-after-rename", cause, () -> {});
+            clusters.send(member, RpcRequest.of(reseed.build()));
+            clusters.await("the crash", RECOVERY, () -> !member.isRunning());
+
+            member.start();
+            clusters.await("the new copy", RECOVERY, () -> clusters.state().getPhase() == Phase.FOLLOWING);
+            assertNotEquals(incarnation, member.api().disk().incarnation().id());
+            clients.put(clusters.source.getFirst());
+            clusters.await("the next revision", RECOVERY, () -> revisionOf(clusters.standby) == 3);
+            assertContains("The hashes agree", command(clusters, Action.PROMOTE));
+            clients.assertStoredIn(member.api());
         }
     }
 
