@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
+import io.actd.actors.member.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.Url;
@@ -317,6 +318,23 @@ class ConfigValidatorTest {
         var config = config("--auto-compaction-mode=revision --auto-compaction-retention=1000");
         assertEquals(new AutoCompaction.Revisions(1000), config.member().autoCompaction());
         assertEquals(AutoCompaction.Off.INSTANCE, config("").member().autoCompaction());
+    }
+
+    @ParameterizedTest // OP-101, OP-102, OP-103
+    @CsvSource({
+        "'', false, PT5M, PT1M",
+        "--feature-gates=InitialCorruptCheck=true, true, PT5M, PT1M",
+        "--corrupt-check-time=3s, false, PT3S, PT1M",
+        "--corrupt-check-time=0, false, PT0S, PT1M",
+        "--compact-hash-check-time=7s, false, PT5M, PT7S",
+        "--feature-gates=CompactHashCheck=true --compact-hash-check-time=7s, false, PT5M, PT7S",
+        "--feature-gates=CompactHashCheck=false --compact-hash-check-time=7s, false, PT5M, PT0S"
+    })
+    void corruptionCheckFlags_reachTheMember(String args, boolean initial, Duration periodic, Duration compactHash)
+            throws Exception {
+        assertEquals(
+                new CorruptionCheckSettings(initial, periodic, compactHash),
+                config(args).withoutIds().corruptionChecks());
     }
 
     @Test // §2.1

@@ -67,6 +67,13 @@ class ManagedFlagsTest {
         assertEquals(Path.of("default.etcd"), config.dataDir());
     }
 
+    @ParameterizedTest
+    @CsvSource({"replace-lost-disks=, true", "replace-lost-disks=false, false"})
+    void replaceLostDisks_isToldToTheLeader(String flag, boolean expected) {
+        var managed = parse(flag).bootstrap().autoJoin().orElseThrow();
+        assertEquals(expected, managed.processFlags().getReplaceLostDisks());
+    }
+
     @Test
     void initialCluster_givesNamesAndAddresses() {
         var flags = "discovery-peer-urls= initial-cluster=b=http://b:1,a=http://a:1";
