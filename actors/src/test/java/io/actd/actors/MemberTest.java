@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadTask;
@@ -29,6 +30,7 @@ import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -63,6 +65,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** One member with its real actors, on real files. */
 class MemberTest {
@@ -324,6 +328,39 @@ class MemberTest {
                 "still in the log",
                 get(retryable.api(), "foo").getKvs(0).getValue().toStringUtf8());
         stop(retryable);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WRITE", "SYNC"})
+    void noSpaceForWal_memberExitsWithTheReasonAndKeepsAcknowledgedWrites(Operation failing) throws Exception {
+        var full = new SimulatedDisk();
+        disk = full;
+        var engine = new MemoryBackend();
+        var storage = new StorageSettings((directory, environment) -> engine, 64 << 10, SnapshotEncoder.CHUNK_BYTES);
+        flushInterval = Duration.ofDays(1); // so only the WAL has the writes
+        var running = start(storage);
+        for (int i = 1; i <= 20; i++) ok(put(running.api(), "acknowledged", "v" + i));
+
+        full.onEveryOperation((operation, path) -> {
+            if (operation == failing && path.toString().endsWith(".wal")) throw new IOException(SimulatedDisk.FULL);
+        });
+        assertEquals(
+                Outcome.failure(EtcdError.STOPPED),
+                put(running.api(), "failed", "v").get(60, TimeUnit.SECONDS));
+        var cause = running.reports().exited.get(60, TimeUnit.SECONDS).cause();
+        assertFalse(assertInstanceOf(ActorFailedException.class, cause).allowsReopening());
+        assertEquals(SimulatedDisk.FULL, Throwables.getRootCause(cause).getMessage());
+        running.system().getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+
+        full.onEveryOperation((operation, path) -> {});
+        full.crash(new Random(1));
+        engine.crash();
+        var restarted = start(storage);
+        var kept = get(restarted.api(), "acknowledged").getKvs(0);
+        assertEquals("v20", kept.getValue().toStringUtf8());
+        assertEquals(20, kept.getVersion());
+        ok(put(restarted.api(), "later", "v"));
+        stop(restarted);
     }
 
     private static final class NoPeers implements PeerTransport {

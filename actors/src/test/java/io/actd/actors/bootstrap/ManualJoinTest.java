@@ -194,7 +194,9 @@ class ManualJoinTest {
         assertEquals(Stop.Cause.DISK_USED, join().only(Stop.class).cause());
 
         running("a", RUNNING, INITIAL).putDisks(2, 9).setReplacementRemoved(true);
-        assertEquals(Stop.Cause.DISK_USED, join().only(Stop.class).cause());
+        var stop = join().only(Stop.class);
+        assertEquals(Stop.Cause.DISK_USED, stop.cause());
+        assertTrue(stop.reason().endsWith("rolled back to an earlier state"), stop::reason);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.actd.actors.peer.PeerNetwork;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
@@ -198,6 +199,23 @@ class SupervisionTest {
         else assertTrue(exits.peek().contains("actor " + actor.replace("scrubber", "store-repairer")), exits::peek);
     }
 
+    @Test
+    void noSpaceForWal_memberEndsWithTheReasonAndRestartsWithItsWrites() throws Exception {
+        start();
+        long acknowledged = put();
+        failpoints.arm("wal-after-write-before-sync", name -> {
+            throw new UncheckedIOException(new IOException("No space left on device"));
+        });
+        assertEquals(Outcome.failure(EtcdError.STOPPED), tryPut());
+        node.terminated().toCompletableFuture().get(1, TimeUnit.MINUTES);
+        var reason = exits.remove();
+        assertTrue(reason.endsWith("No space left on device"), reason);
+
+        failpoints.disarm("wal-after-write-before-sync");
+        start();
+        assertTrue(put() > acknowledged);
+    }
+
     private void startWithAllActors(Path dir) throws StartupException {
         flags.remove("initial-cluster");
         for (var flag : MemberFlags.managed(List.of("m1"), List.of(flags.get("listen-peer-urls")), dir)) {
@@ -235,13 +253,16 @@ class SupervisionTest {
     }
 
     private long put() {
+        assertInstanceOf(Outcome.Success.class, tryPut());
+        return node.member().state().store().revision();
+    }
+
+    private Outcome tryPut() {
         var put =
                 InternalRaftRequest.newBuilder().setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")));
         var outcome = new CompletableFuture<Outcome>();
         node.member().propose(node.member().internalCommand(put), outcome::complete);
-        assertInstanceOf(
-                Outcome.Success.class, outcome.orTimeout(1, TimeUnit.MINUTES).join());
-        return node.member().state().store().revision();
+        return outcome.orTimeout(1, TimeUnit.MINUTES).join();
     }
 
     private ActorRef find(String name) {

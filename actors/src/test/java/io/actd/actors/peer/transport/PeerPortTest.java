@@ -15,6 +15,7 @@ import io.actd.actors.peer.pekkocluster.ArteryEngines;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
+import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.actd.protocol.peer.PeerProto.Hello;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -83,17 +84,27 @@ class PeerPortTest {
 
     /** Opens a Stream channel in the name of that member. */
     private Socket openChannel(long memberId) throws IOException {
+        var socket = requestChannel(memberId, 2);
+        readResponse(socket);
+        return socket;
+    }
+
+    private Socket requestChannel(long from, long to) throws IOException {
         var request = HandshakeRequest.newBuilder();
         request.getOpenChannelBuilder()
                 .setSender(Hello.newBuilder()
                         .setIncarnationId(SampleMessages.CLUSTER)
-                        .setMemberId(memberId))
-                .setTo(2)
+                        .setMemberId(from))
+                .setTo(to)
                 .setType(ChannelType.STREAM);
-        var socket = connect(PREFACE, frame(request.build()));
+        return connect(PREFACE, frame(request.build()));
+    }
+
+    private static HandshakeResponse readResponse(Socket socket) throws IOException {
         var in = new DataInputStream(socket.getInputStream());
-        in.skipNBytes(in.readInt());
-        return socket;
+        var message = in.readNBytes(in.readInt() - Integer.BYTES);
+        in.skipNBytes(Integer.BYTES); // the checksum
+        return HandshakeResponse.parseFrom(message);
     }
 
     private static byte[] frame(MessageLite message) {
@@ -144,6 +155,14 @@ class PeerPortTest {
         var socket = connect((request + " HTTP/1.1\r\n\r\n").repeat(2).getBytes(US_ASCII));
         var response = new String(socket.getInputStream().readAllBytes(), US_ASCII);
         assertEquals(0, response.lastIndexOf("HTTP/1.1 " + status), response);
+    }
+
+    /** Member 2 has the address of member 0x3a, as when it is started with that member's flags. */
+    @Test
+    void channelForAnotherMember_isRejectedWithBothIds() throws Exception { // track record M4
+        assertEquals(
+                "member ID mismatch: dialed 3a, reached 2",
+                readResponse(requestChannel(1, 0x3a)).getError());
     }
 
     @Test
