@@ -1,15 +1,140 @@
 package io.actd.node.server;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Splitter;
+import com.google.common.collect.MoreCollectors;
+import io.actd.node.Actd;
+import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Ports;
+import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code ConsumerIT} starts members with incomplete class paths, and follows the remedies. */
+/** Starts members without the optional libraries. {@code ConsumerIT} follows the remedies with Maven. */
 class ClassPathTest {
+    private static final Pattern OPTIONAL_JAR =
+            Pattern.compile("(rocksdbjni-|grpc-netty-shaded-|pekko-management-cluster-http_).*");
+
+    @AutoClose
+    private static final URLClassLoader INCOMPLETE = withoutOptionalLibraries();
+
+    private final String unusedUrl = "http://127.0.0.1:" + Ports.free();
+    private Map<String, String> flags;
+
+    private static URLClassLoader withoutOptionalLibraries() {
+        var urls = new ArrayList<URL>();
+        for (var entry : Splitter.on(File.pathSeparator).split(System.getProperty("java.class.path"))) {
+            var file = new File(entry);
+            if (OPTIONAL_JAR.matcher(file.getName()).matches()) continue;
+            urls.add(assertDoesNotThrow(() -> file.toURI().toURL()));
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    @BeforeEach
+    void configure(@TempDir Path dir) {
+        flags = MemberFlags.of("m1", dir.resolve("m1"), "http://127.0.0.1:0", "http://127.0.0.1:" + Ports.free());
+    }
+
+    /** Returns the message of the {@link StartupException} with which the start fails. */
+    private String refusal() throws ReflectiveOperationException {
+        var start = INCOMPLETE.loadClass(Actd.class.getName()).getMethod("start", Map.class);
+        var thread = Thread.currentThread();
+        var original = thread.getContextClassLoader();
+        thread.setContextClassLoader(INCOMPLETE);
+        try {
+            var failure = assertThrows(
+                            InvocationTargetException.class, () -> ((AutoCloseable) start.invoke(null, flags)).close())
+                    .getCause();
+            assertEquals(StartupException.class.getName(), failure.getClass().getName(), failure::toString);
+            return failure.getMessage();
+        } finally {
+            thread.setContextClassLoader(original);
+        }
+    }
+
+    /** Asserts that the message has the element with which the guide declares the artifact. */
+    private static void assertHasRemedyOfTheGuide(String message, String artifact) throws IOException {
+        var element = Files.readAllLines(Path.of("../docs/how-to/embed-the-store-in-pekko.md")).stream()
+                .filter(line -> line.contains("<artifactId>" + artifact + "<"))
+                .collect(MoreCollectors.onlyElement());
+        assertTrue(message.contains("\nMaven: " + element + "\n"), message);
+    }
+
+    @Tag("slow")
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "RocksDB would be missed first")
+    @ParameterizedTest
+    @CsvSource({
+        "enable-distributed-tracing, true",
+        "health-check-networks, 127.0.0.1/32",
+        "standby-of, URL",
+        "discovery-endpoints, URL"
+    })
+    void flagNeedsTheMissingGrpcTransport_startFailsWithTheRemedy(String flag, String value) throws Exception {
+        flags.put(flag, value.replace("URL", unusedUrl));
+        if (flag.equals("enable-distributed-tracing")) {
+            flags.put("distributed-tracing-address", URI.create(unusedUrl).getAuthority());
+        } else if (flag.equals("discovery-endpoints")) {
+            flags.remove("initial-cluster");
+            flags.put("discovery-token", "token");
+        }
+        var message = refusal();
+        assertTrue(message.startsWith("--" + flag + " needs a library"), message);
+        assertHasRemedyOfTheGuide(message, "grpc-netty-shaded");
+    }
+
+    @Tag("slow")
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "RocksDB would be missed first")
+    @Test
+    void managementUrlsWithoutTheirLibrary_startFailsWithTheRemedy() throws Exception {
+        flags.put("listen-management-urls", unusedUrl);
+        assertEquals("""
+                --listen-management-urls needs a library that is not on the class path: add the dependency \
+                org.apache.pekko:pekko-management-cluster-http_2.13:%1$s
+                Maven: <dependency><groupId>org.apache.pekko</groupId>\
+                <artifactId>pekko-management-cluster-http_2.13</artifactId><version>%1$s</version></dependency>
+                Gradle: implementation("org.apache.pekko:pekko-management-cluster-http_2.13:%1$s")
+                sbt: libraryDependencies += "org.apache.pekko" %% "pekko-management-cluster-http_2.13" %% "%1$s"\
+                """.formatted(Library.CLUSTER_HTTP.version()), refusal());
+    }
+
+    @Tag("slow")
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "every store needs RocksDB")
+    @Test
+    void rocksDbIsMissingForTheFlagOrTheData_startFailsWithTheRemedy() throws Exception {
+        flags.put("backend", "rocksdb");
+        var forFlag = refusal();
+        assertTrue(forFlag.startsWith("--backend=rocksdb needs a library"), forFlag);
+
+        Actd.start(flags).close();
+        flags.remove("backend");
+        var forData = refusal();
+        assertTrue(forData.startsWith("the store in " + flags.get("data-dir")), forData);
+        assertTrue(forData.contains("which RocksDB has created, needs a library"), forData);
+        assertHasRemedyOfTheGuide(forData, "rocksdbjni");
+    }
+
     @Test
     void remedies_nameTheVersionsOfThisBuild() throws IOException {
         var pom = Files.readString(Path.of("../pom.xml"));
