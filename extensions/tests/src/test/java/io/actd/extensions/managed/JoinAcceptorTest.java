@@ -139,6 +139,11 @@ class JoinAcceptorTest {
         join(flags("m4", 4), 4);
         join(flags("m5", 5), 5);
         clock.advance(Duration.ofMinutes(1));
+        TestCluster.await("refused without replacement", () -> {
+            var refusal = request(flags("m4", 5).setReplaceLostDisks(false), 6);
+            return refusal.getKind() == Kind.PERMANENT && refusal.getReason().endsWith("--replace-lost-disks is false");
+        });
+
         join(flags("m4", 5), 6);
         assertTrue(table().wasRemoved(4));
         assertEquals(0, Objects.requireNonNull(table().find(5)).getPeerURLsCount());

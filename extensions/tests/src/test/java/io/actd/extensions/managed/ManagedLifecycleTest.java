@@ -117,21 +117,24 @@ class ManagedLifecycleTest {
         assertNotEquals(secondId, returned.member().memberId());
         assertEquals(List.of(), exits);
 
-        var drain = InternalRaftRequest.newBuilder()
-                .setMemberDrain(MemberDrainRequest.newBuilder().setName("m3"));
-        await(
-                "the drain is committed",
-                () -> { // an election can drop a proposal
-                    var outcome = new CompletableFuture<Outcome>();
-                    voter.member().propose(voter.member().internalCommand(drain), outcome::complete);
-                    return outcome.join() instanceof Outcome.Success || !exits.isEmpty();
-                });
+        drain(voter, MemberDrainRequest.newBuilder().setName("m3"));
         returned.terminated().toCompletableFuture().get();
         var disk = Files.readString(dir.resolve("m3/member/disk.json"));
         assertTrue(
                 assertThrows(StartupException.class, () -> start(3)).toString().contains("was drained"));
         assertEquals(List.of(NodeExit.REMOVED, NodeExit.REMOVED), exits);
         assertEquals(disk, Files.readString(dir.resolve("m3/member/disk.json")));
+
+        // Drained while it is down, so its own disk does not know.
+        drain(voter, MemberDrainRequest.newBuilder().setName("m3").setCancel(true));
+        var again = start(3);
+        long lastId = again.member().memberId();
+        again.stop();
+        drain(voter, MemberDrainRequest.newBuilder().setName("m3"));
+        await("removed", () -> table(voter).wasRemoved(lastId));
+        var refused = assertThrows(StartupException.class, () -> start(3));
+        assertTrue(refused.getMessage().contains("was drained"), refused::getMessage);
+        assertEquals(List.of(NodeExit.REMOVED, NodeExit.REMOVED, NodeExit.REMOVED), exits);
     }
 
     @Test
@@ -249,6 +252,17 @@ class ManagedLifecycleTest {
             voter.member().changeMembers(new MemberChange.Remove(id), outcome::complete);
             outcome.join();
             return table(voter).wasRemoved(id);
+        });
+    }
+
+    /** Repeats the request, because an election can drop a proposal. */
+    private static void drain(Node voter, MemberDrainRequest.Builder request) {
+        var command = InternalRaftRequest.newBuilder().setMemberDrain(request);
+        await("the drain is committed", () -> {
+            var outcome = new CompletableFuture<Outcome>();
+            voter.member().propose(voter.member().internalCommand(command), outcome::complete);
+            outcome.join();
+            return ManagedTable.of(voter.member()).isDrained(request.getName()) != request.getCancel();
         });
     }
 
