@@ -185,21 +185,23 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     }
 
     /** Prepares this many processes with managed membership and three voters, and starts none. */
-    public ManagedCluster managed(int size) {
+    public ManagedCluster managed(int size, String... flags) {
         assumeTrue(program != ServerUnderTest.ETCD, "only actd manages its membership");
         secure = false;
         var configs = configure(size);
         var peerUrls = configs.stream().map(ServerConfig::peerUrl).toList();
-        var flags = MemberFlags.managed(ManagedCluster.INITIAL_MEMBERS, peerUrls, servers.newDirectory());
+        var all =
+                new ArrayList<>(MemberFlags.managed(ManagedCluster.INITIAL_MEMBERS, peerUrls, servers.newDirectory()));
+        all.addAll(List.of(flags));
         managed = new ManagedCluster(
                 this,
                 configs.stream()
-                        .map(config -> config.in("", config.name(), withCommonFlags(flags)))
+                        .map(config -> config.in("", config.name(), withCommonFlags(all)))
                         .toList());
         return managed;
     }
 
-    /** The processes that {@link #managed(int)} has prepared. */
+    /** The processes that {@link #managed(int, String...)} has prepared. */
     public ManagedCluster managed() {
         return requireNonNull(managed);
     }
