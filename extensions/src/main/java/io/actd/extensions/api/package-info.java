@@ -1,4 +1,4 @@
-/** What an extension may use to add itself to a member. {@code extensions/README.md} explains it. */
+/** What an extension may use to add itself to a member. {@code docs/design/internals/extensions.md} explains it. */
 @NullMarked
 package io.actd.extensions.api;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules of {@code extensions/README.md}. They are about the types that a source file names. */
+/** The rules of {@code docs/design/internals/extensions.md}. They are about the types that a source file names. */
 class ExtensionApiTest {
     private static final Path FEATURES = ROOT.resolve("extensions/src/main/java/io/actd/extensions");
     private static final Pattern COMMENT = Pattern.compile("(?ms)^\\s*/\\*.*?\\*/");

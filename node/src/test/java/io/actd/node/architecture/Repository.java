@@ -28,14 +28,14 @@ final class Repository {
     }
 
     /**
-     * The Markdown files at the top level and in {@code docs}, the benchmark results and the page of the extensions.
+     * The Markdown files at the top level and in {@code docs}, and the benchmark results.
      */
     static List<Path> documents() {
         try (var top = Files.list(ROOT)) {
             return Stream.of(
                             top.filter(file -> file.toString().endsWith(".md")).toList(),
                             files(ROOT.resolve("docs"), ".md"),
-                            List.of(ROOT.resolve("testing/bench/RESULTS.md"), ROOT.resolve("extensions/README.md")))
+                            List.of(ROOT.resolve("testing/bench/RESULTS.md")))
                     .flatMap(List::stream)
                     .toList();
         } catch (IOException e) {
