@@ -188,7 +188,7 @@ class DoctorTest {
     void everyCheck_isDocumentedAndFollowedHere() throws IOException {
         var sources = new StringBuilder(
                 Files.readString(Path.of("../src/main/java/io/actd/extensions/doctor/tool/DoctorCommand.java")));
-        try (var files = Files.newDirectoryStream(Path.of("../src/main/java/io/actd/extensions/doctor"))) {
+        try (var files = Files.newDirectoryStream(Path.of("../src/main/java/io/actd/extensions/doctor"), "*.java")) {
             for (var file : files) sources.append(Files.readString(file));
         }
         var checks = find("(?:found\\.add|setCheck)\\(\\s*\"([a-z-]+)\"", sources.toString());
