@@ -153,8 +153,9 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
         }
     }
 
-    private static String classPath() {
-        return System.getProperty("java.class.path");
+    /** Returns the class path of both simulations. That of the Raft core is among its tests. */
+    private String classPath() {
+        return root.resolve("raft/target/test-classes") + File.pathSeparator + System.getProperty("java.class.path");
     }
 
     /** Compiles only the changed files; all other classes come from the class path. */
@@ -187,7 +188,7 @@ record MutationTester(Path root, Path scratch, Duration timeout) {
                     case RAFT_CORE -> "io.actd.raft.SimulationRunner";
                 };
         var classPath = new ArrayList<>(overrides);
-        classPath.addAll(List.of(root.resolve("raft/target/test-classes").toString(), classPath()));
+        classPath.add(classPath());
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
