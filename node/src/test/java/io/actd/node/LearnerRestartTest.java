@@ -78,7 +78,8 @@ class LearnerRestartTest {
     @Test
     void linearizableRead_isServedOnlyWithItsFlag() throws Exception { // spec M-14
         var read = RangeRequest.newBuilder().setKey(KEY).build();
-        var rejected = assertThrows(StatusRuntimeException.class, () -> kv(learner).range(read));
+        var rejected =
+                assertThrows(StatusRuntimeException.class, () -> kv(learner).range(read));
         assertEquals(
                 "etcdserver: rpc not supported for learner",
                 rejected.getStatus().getDescription());
@@ -107,7 +108,8 @@ class LearnerRestartTest {
         Files.move(dir.resolve("image"), dir.resolve("learner"));
 
         flags.put("replace-lost-disks", "false");
-        var rolledBack = assertThrows(StartupException.class, () -> start(flags)).getMessage();
+        var rolledBack =
+                assertThrows(StartupException.class, () -> start(flags)).getMessage();
         assertTrue(rolledBack.contains("this disk was rolled back to an earlier state"), rolledBack);
         assertTrue(rolledBack.contains("move " + dir.resolve("learner") + " aside"), rolledBack);
 

@@ -1,12 +1,12 @@
 package io.actd.extensions.timetravel;
 
-import io.actd.protocol.RequestException;
-import io.actd.protocol.EtcdError;
-import io.actd.statemachine.operation.Permissions;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.statemachine.operation.Permissions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.NavigableMap;
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Looks up the keys beside a key, in some revisions of the store and among keys that a client is about to write. A name
  * has one character for each byte. Lookups block. Not thread-safe.
  *
- * <p>The outcome of a lookup reveals something about a key, so it fails with {@code PERMISSION_DENIED} unless the caller may read that key.
+ * <p>The outcome of a lookup reveals something about a key, so it fails with {@code PERMISSION_DENIED} unless the
+ * caller may read that key.
  */
 final class Neighbors {
     private final MvccStore store;

@@ -1,6 +1,5 @@
 package io.actd.extensions.timetravel;
 
-import io.actd.statemachine.operation.Permissions;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.actd.persistence.mvcc.MvccStore;
@@ -11,6 +10,7 @@ import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -100,7 +100,8 @@ record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, De
     }
 
     /** Previews the step that begins at this key. */
-    private UndoResponse.Step previewStep(ByteString key, State state, Permissions caller, long revision, FirstEvents events) {
+    private UndoResponse.Step previewStep(
+            ByteString key, State state, Permissions caller, long revision, FirstEvents events) {
         var step = UndoResponse.Step.newBuilder().setKey(key);
         var part = request.toBuilder().setKey(key);
         var next = new RangeHistory(state.store(), KeyRange.of(key, request.getRangeEnd()))

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.protocol.extension.UndoRequest;
-import io.actd.protocol.extension.CheckProtectedRequest;
 import com.google.protobuf.ByteString;
 import io.actd.grpc.TestCalls;
 import io.actd.grpc.TestServer;
@@ -30,6 +28,7 @@ import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.auth.Permission;
+import io.actd.protocol.extension.CheckProtectedRequest;
 import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClusterStatusRequest;
 import io.actd.protocol.extension.ClusterStatusResponse;
@@ -41,6 +40,7 @@ import io.actd.protocol.extension.LeaseListResponse;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.SearchRequest;
 import io.actd.protocol.extension.StatusAuthenticateRequest;
+import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.raft.Payload;
 import io.actd.requests.Caller;
@@ -208,7 +208,10 @@ class ExtensionAccessTest {
                 .getRevision();
         var check = CheckProtectedRequest.newBuilder();
         check.addKvsBuilder().setKey(offset).setValue(bytes("8"));
-        var undo = UndoRequest.newBuilder().setKey(offset).setToRevision(written - 1).setUnchangedSince(written);
+        var undo = UndoRequest.newBuilder()
+                .setKey(offset)
+                .setToRevision(written - 1)
+                .setUnchangedSince(written);
         var stub = ExtensionGrpc.newBlockingStub(ann);
         List<Runnable> calls = List.of(
                 () -> stub.checkProtected(check.build()),
@@ -216,9 +219,14 @@ class ExtensionAccessTest {
                 () -> stub.undo(undo.build()));
         for (var call : calls) {
             var error = errorOf(call::run);
-            assertTrue(error.startsWith(DENIED + ": the check for protected keys must read \"projection-status/"), error);
+            assertTrue(
+                    error.startsWith(DENIED + ": the check for protected keys must read \"projection-status/"), error);
         }
-        assertEquals("", ExtensionGrpc.newBlockingStub(root).checkProtected(check.build()).getReason());
+        assertEquals(
+                "",
+                ExtensionGrpc.newBlockingStub(root)
+                        .checkProtected(check.build())
+                        .getReason());
     }
 
     @Test

@@ -27,9 +27,7 @@ final class Repository {
                 .toList();
     }
 
-    /**
-     * The Markdown files at the top level and in {@code docs}, and the benchmark results.
-     */
+    /** The Markdown files at the top level and in {@code docs}, and the benchmark results. */
     static List<Path> documents() {
         try (var top = Files.list(ROOT)) {
             return Stream.of(

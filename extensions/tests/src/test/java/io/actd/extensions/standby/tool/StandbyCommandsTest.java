@@ -283,10 +283,14 @@ class StandbyCommandsTest {
         TestCluster.start(
                 members,
                 Map.of(
-                        "initial-cluster", initial.collect(Collectors.joining(",")),
-                        "standby-of", source.clientUrl,
-                        "standby-user", "root",
-                        "standby-password-file", password.toString()));
+                        "initial-cluster",
+                        initial.collect(Collectors.joining(",")),
+                        "standby-of",
+                        source.clientUrl,
+                        "standby-user",
+                        "root",
+                        "standby-password-file",
+                        password.toString()));
         awaitSuccess(standby, "--user=root:pw standby promote --ignore-clients");
         source.stop();
         awaitSuccess(standby, "--user=root:pw standby finish");
@@ -405,9 +409,8 @@ class StandbyCommandsTest {
                 putMany(isLarge ? 3500 : 2100, 10);
                 standby.start().node();
                 awaitEqualContents(standby);
-                assertEquals(
-                        isLarge,
-                        log.list.stream().anyMatch(event -> event.getMessage().contains("reads them from a snapshot")));
+                assertEquals(isLarge, log.list.stream().anyMatch(event -> event.getMessage()
+                        .contains("reads them from a snapshot")));
             }
         } finally {
             logger.setLevel(null);
@@ -436,9 +439,9 @@ class StandbyCommandsTest {
 
     private void awaitEqualContents(TestCluster.Host host) {
         var expected = contents(source);
-        Polling.await("the source's " + expected, TestCluster.TIMEOUT, TestCluster.INTERVAL, () -> Optional.of(
-                        contents(host))
-                .filter(expected::equals));
+        Polling.await(
+                "the source's " + expected, TestCluster.TIMEOUT, TestCluster.INTERVAL, () -> Optional.of(contents(host))
+                        .filter(expected::equals));
     }
 
     private static RpcClient connect(TestCluster.Host host) {
