@@ -74,7 +74,8 @@ class ExtensionApiTest {
         assertEquals(
                 internals(List.of(packageInfo(feature))),
                 internals(code),
-                "the types without @ExtensionApi that " + feature + " uses");
+                feature + " may name only types with @ExtensionApi, and exactly those in its @UsesInternals. Use the API, or"
+                        + " extend it; see docs/design/internals/extensions.md");
     }
 
     @Test

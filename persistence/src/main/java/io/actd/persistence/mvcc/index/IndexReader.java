@@ -1,5 +1,6 @@
 package io.actd.persistence.mvcc.index;
 
+import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import java.util.Collection;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * of a compaction, so a caller on another thread than the writer's must confirm an answer with a validated read.
  * Thread-safe.
  */
+@ExtensionApi
 public final class IndexReader {
     private final KeyIndex index;
 
