@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.requests.CallContext;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.grpc.call.Exchanges;
@@ -107,7 +108,7 @@ class BurstTest {
         };
         var timer = new CallListener() {
             @Override
-            public Observer onBegin(RpcMethod<?> method, Call call) {
+            public Observer onBegin(RpcMethod<?> method, CallContext call) {
                 LockSupport.parkNanos(serviceNanos);
                 return status -> timings.add(
                         new Timing(call.times().nanos(CallTimes.Phase.QUEUE), System.nanoTime() - call.startNanos()));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.grpc.config.ApiExtensions;
@@ -135,7 +136,7 @@ class JwtVerificationTest {
         config.auth = new AuthConfig(TOKENS, false, 4);
         var rejectsSlow = new CallListener() {
             @Override
-            public CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+            public CompletionStage<?> admit(RpcMethod<?> method, CallContext call) {
                 if ("slow".equals(call.userName())) {
                     throw RpcException.of(new RequestException(EtcdError.RATE_EXCEEDED, "slow is limited"));
                 }

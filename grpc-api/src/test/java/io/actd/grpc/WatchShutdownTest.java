@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.requests.CallContext;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
@@ -37,8 +38,8 @@ class WatchShutdownTest {
         var watchCall = new CompletableFuture<Call>();
         var listener = new CallListener() {
             @Override
-            public CompletionStage<?> admit(RpcMethod<?> method, Call call) {
-                if (method.equals(RpcMethods.WATCH)) watchCall.complete(call);
+            public CompletionStage<?> admit(RpcMethod<?> method, CallContext call) {
+                if (method.equals(RpcMethods.WATCH)) watchCall.complete((Call) call);
                 return null;
             }
         };

@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import io.actd.statemachine.operation.RequestLimits;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -35,13 +36,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One operation in progress: who has made it, which memory and threads it may use, and whether it has ended. This is
- * what an operation and a {@link CallListener} see. {@link CallSteps} runs it.
+ * what an operation sees. {@link CallSteps} runs it.
  *
  * <p>An operation may start other operations, as a lock starts a transaction. Each of them is a nested call, which
  * shares the lifetime, the priority and the memory of the client's call. The public methods are thread-safe.
  */
 @ExtensionApi
-public final class Call implements Requester {
+public final class Call implements CallContext, Requester {
     /** The heap that a pending call uses in addition to the bytes of its request. */
     public static final long CALL_BYTES = 1024;
 
@@ -134,11 +135,7 @@ public final class Call implements Requester {
         return new Call(processor, other, as, observers, root);
     }
 
-    /**
-     * Runs another operation for the same caller, with all its checks. Its response must be small. Dependent stages may
-     * run on the applier's thread, and must not block. The future fails with the operation's error, which
-     * {@link RpcException#of} turns into a status.
-     */
+    @Override
     public <R extends Message> CompletableFuture<R> execute(Operation other, Class<R> responseType) {
         return new CallSteps(nested(other, caller)).serveNested(responseType);
     }
@@ -264,7 +261,7 @@ public final class Call implements Requester {
         processor.endWithService(this);
     }
 
-    /** Returns whether the call has waited for another client, as a lock does. */
+    @Override
     public boolean isBlocking() {
         return blocking;
     }
@@ -301,17 +298,17 @@ public final class Call implements Requester {
 
     // The caller.
 
-    /** Returns the client and its metadata. */
+    @Override
     public Caller caller() {
         return caller;
     }
 
-    /** Returns the credentials that the client has sent, also in a nested call that runs without them. */
+    @Override
     public Caller.Credentials clientCredentials() {
         return root.caller.credentials();
     }
 
-    /** Returns whose share the call uses. */
+    @Override
     public Client client() {
         var known = root.client;
         if (known == null) {
@@ -321,16 +318,12 @@ public final class Call implements Requester {
         return known;
     }
 
-    /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
+    @Override
     public @Nullable String userName() {
         return processor.authenticator.userName(caller);
     }
 
-    /**
-     * Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions.
-     *
-     * @throws RequestException if the caller's token is invalid, or a permission is missing
-     */
+    @Override
     public Permissions permissions() {
         var checked = permissions;
         if (checked != null && checked.auth() == member().state().auth()) return checked;
@@ -375,7 +368,7 @@ public final class Call implements Requester {
 
     // Memory.
 
-    /** Returns the caller's share of a memory budget. */
+    @Override
     public ConnectionShare memory(Budget budget) {
         return memory.of(budget);
     }
@@ -462,7 +455,7 @@ public final class Call implements Requester {
         return lifetime.closed().isDone() || (isWrite() && lifetime.cancelled().isDone());
     }
 
-    /** Returns whether the call must no longer take effect, because it is abandoned or its deadline has passed. */
+    @Override
     public boolean isUnwanted() {
         return isAbandoned() || remainingNanos() < 0;
     }
@@ -475,25 +468,27 @@ public final class Call implements Requester {
 
     // The operation and its member.
 
-    /** Returns what the call does. For a streaming call, it is the operation of an empty request. */
+    @Override
     public Operation operation() {
         return operation;
     }
 
+    @Override
     public Operation.Policy policy() {
         return policy;
     }
 
-    /** Returns the kind of the client's request, also in a nested call. */
+    @Override
     public Operation.Kind clientKind() {
         return root.policy.kind();
     }
 
+    @Override
     public MemberApi member() {
         return processor.member;
     }
 
-    /** Returns the applied state. Do not keep it, because a snapshot replaces it. */
+    @Override
     public State state() {
         return member().state().current();
     }
@@ -503,21 +498,26 @@ public final class Call implements Requester {
         return processor;
     }
 
+    @Override
+    public RequestLimits limits() {
+        return processor.settings().limits();
+    }
+
     public Observers observers() {
         return observers;
     }
 
-    /** Returns when the client's request arrived, on the member's clock. */
+    @Override
     public long startNanos() {
         return startNanos;
     }
 
-    /** Returns where the time of the client's call has gone so far. */
+    @Override
     public CallTimes times() {
         return times;
     }
 
-    /** Returns whether another operation has started this one, and not the client. */
+    @Override
     public boolean isNested() {
         return root != this;
     }

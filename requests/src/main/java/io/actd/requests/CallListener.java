@@ -21,7 +21,7 @@ public interface CallListener {
      * for every call, after the caller's token has been verified. For a call that fails earlier, it is called just
      * before the end.
      */
-    default @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
+    default @Nullable Observer onBegin(RpcMethod<?> method, CallContext call) {
         return null;
     }
 
@@ -31,7 +31,7 @@ public interface CallListener {
      * @return null to start the call at once, or a stage for which the call must wait
      * @throws RpcException to reject the call
      */
-    default @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+    default @Nullable CompletionStage<?> admit(RpcMethod<?> method, CallContext call) {
         return null;
     }
 
@@ -43,7 +43,7 @@ public interface CallListener {
      * @param method of the client's call
      * @return null if the member's own log is all that the operation needs, or a stage for which it must wait
      */
-    default @Nullable CompletionStage<?> catchUp(RpcMethod<?> method, Call call) {
+    default @Nullable CompletionStage<?> catchUp(RpcMethod<?> method, CallContext call) {
         return null;
     }
 
@@ -56,7 +56,7 @@ public interface CallListener {
      *     executes the operation. It must be empty for a {@link StreamOperation}
      * @throws RequestException to reject the operation
      */
-    default @Nullable CompletionStage<Optional<Message>> intercept(RpcMethod<?> method, Call call) {
+    default @Nullable CompletionStage<Optional<Message>> intercept(RpcMethod<?> method, CallContext call) {
         return null;
     }
 

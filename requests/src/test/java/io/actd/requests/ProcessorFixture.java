@@ -85,10 +85,10 @@ abstract class ProcessorFixture {
     final PausableClock memberClock = new PausableClock();
 
     /** The calls that the listener has seen. */
-    final List<Call> begun = new CopyOnWriteArrayList<>();
+    final List<CallContext> begun = new CopyOnWriteArrayList<>();
 
     /** The listener's decision, as in {@link CallListener#admit}. */
-    volatile Function<Call, CompletionStage<?>> admission = call -> null;
+    volatile Function<CallContext, CompletionStage<?>> admission = call -> null;
 
     /** The member's {@code --nospace-exempt-prefixes}. */
     List<String> exemptPrefixes = List.of();
@@ -99,7 +99,7 @@ abstract class ProcessorFixture {
     @TempDir
     private Path dir;
 
-    private final List<Call> ended = new CopyOnWriteArrayList<>();
+    private final List<CallContext> ended = new CopyOnWriteArrayList<>();
     private final AtomicLong clientNanos = new AtomicLong();
     private final Failpoints failpoints = new Failpoints();
     private final CompletableFuture<Void> walReached = new CompletableFuture<>();
@@ -315,13 +315,13 @@ abstract class ProcessorFixture {
 
     private final class Listener implements CallListener {
         @Override
-        public CallListener.Observer onBegin(RpcMethod<?> method, Call call) {
+        public CallListener.Observer onBegin(RpcMethod<?> method, CallContext call) {
             begun.add(call);
             return status -> ended.add(call);
         }
 
         @Override
-        public CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+        public CompletionStage<?> admit(RpcMethod<?> method, CallContext call) {
             return admission.apply(call);
         }
     }

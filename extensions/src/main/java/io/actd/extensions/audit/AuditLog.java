@@ -1,5 +1,6 @@
 package io.actd.extensions.audit;
 
+import io.actd.requests.CallContext;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberEvent;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
         implements CallListener, MemberListener {
     @Override
-    public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
+    public @Nullable Observer onBegin(RpcMethod<?> method, CallContext call) {
         return method.descriptor().isServerStreaming()
                 ? new AuditedStream(this, method, call)
                 : begin(method, call.operation(), call);
@@ -37,7 +38,7 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
 
     /** Makes a unary call wait until the audit log has room. A stream waits later, with each of its requests. */
     @Override
-    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, CallContext call) {
         return method.descriptor().isServerStreaming() ? null : awaitCapacity();
     }
 
@@ -57,7 +58,7 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
      * expire.
      */
     @Nullable
-    Entry begin(RpcMethod<?> method, Operation operation, Call call) {
+    Entry begin(RpcMethod<?> method, Operation operation, CallContext call) {
         return records(AuditKind.of(operation.policy().kind())) ? new Entry(method, operation.request(), call) : null;
     }
 
@@ -93,7 +94,7 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
         private final long startNanos = System.nanoTime();
         private @Nullable Message unaryResponse;
 
-        Entry(RpcMethod<?> method, Message request, Call call) {
+        Entry(RpcMethod<?> method, Message request, CallContext call) {
             this.method = method;
             this.request = request;
             this.caller = call.caller();

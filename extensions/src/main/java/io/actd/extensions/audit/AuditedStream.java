@@ -1,5 +1,6 @@
 package io.actd.extensions.audit;
 
+import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
@@ -30,9 +31,9 @@ final class AuditedStream implements CallListener.Observer {
 
     private final AuditLog log;
     private final RpcMethod<?> method;
-    private final Call call;
+    private final CallContext call;
 
-    AuditedStream(AuditLog log, RpcMethod<?> method, Call call) {
+    AuditedStream(AuditLog log, RpcMethod<?> method, CallContext call) {
         this.log = log;
         this.method = method;
         this.call = call;

@@ -1,5 +1,6 @@
 package io.actd.extensions.quota;
 
+import io.actd.requests.CallContext;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.actd.protocol.EtcdError;
@@ -26,7 +27,7 @@ final class RoleLimits implements CallListener {
     /** By user. Guarded by this. */
     private final Multiset<String> watches = HashMultiset.create();
 
-    private static @Nullable Tenant tenant(Call call) {
+    private static @Nullable Tenant tenant(CallContext call) {
         var state = call.state();
         var quotas = QuotaTable.of(state);
         var user = quotas.hasRoles() ? call.userName() : null;
@@ -34,7 +35,7 @@ final class RoleLimits implements CallListener {
     }
 
     @Override
-    public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
+    public @Nullable Observer onBegin(RpcMethod<?> method, CallContext call) {
         // Observe has a watch too.
         return method.descriptor().isServerStreaming() ? new Watches(call) : null;
     }
@@ -44,7 +45,7 @@ final class RoleLimits implements CallListener {
      * streams are exempt, because a client that cannot make them loses its leases and watches.
      */
     @Override
-    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, CallContext call) {
         var tenant = tenant(call);
         var request = call.operation().request();
         if (tenant == null
@@ -72,14 +73,14 @@ final class RoleLimits implements CallListener {
 
     /** The watches of one stream. Those that it had before its user got a limit count from its next watch on. */
     private final class Watches implements Observer {
-        private final Call call;
+        private final CallContext call;
         private int open;
         // Written under the lock of the enclosing instance.
         private String user = "";
         private volatile int counted;
         private boolean closed;
 
-        private Watches(Call call) {
+        private Watches(CallContext call) {
             this.call = call;
         }
 

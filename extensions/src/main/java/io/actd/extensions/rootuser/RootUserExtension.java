@@ -2,6 +2,7 @@ package io.actd.extensions.rootuser;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.actd.requests.CallContext;
 import com.google.common.base.Throwables;
 import com.google.protobuf.Message;
 import io.actd.extensions.api.Extension;
@@ -63,7 +64,7 @@ public final class RootUserExtension implements Extension, CallListener {
 
     /** Authentication is off only on a standby, or if it was disabled through a member without the flag. */
     @Override
-    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, CallContext call) {
         boolean isRefused = AuthState.of(call.state()).enabled()
                 ? call.operation().request() instanceof AuthDisableRequest
                 : call.policy().priority() != Operation.Priority.STATUS;

@@ -1,5 +1,6 @@
 package io.actd.extensions.standby;
 
+import io.actd.requests.CallContext;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
@@ -17,7 +18,7 @@ final class FencedSource {
     private FencedSource() {}
 
     /** @throws RequestException with {@code FENCED} if the call reads keys or leases of a fenced cluster */
-    static void requireUnfenced(Call call) {
+    static void requireUnfenced(CallContext call) {
         var state = call.member().state();
         if (!state.alarms().any(AlarmType.CORRUPT) || !readsData(call)) return;
         var fences = state.alarms().active(AlarmType.CORRUPT).stream()
@@ -31,7 +32,7 @@ final class FencedSource {
     }
 
     /** An operator can still inspect the cluster, back it up, and lift the fence. */
-    private static boolean readsData(Call call) {
+    private static boolean readsData(CallContext call) {
         var policy = call.policy();
         return policy.idempotence() == Idempotence.READ_ONLY
                 && policy.priority() != Priority.STATUS

@@ -1,5 +1,6 @@
 package io.actd.extensions.standby;
 
+import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.extensions.standby.source.Sender;
 import io.actd.extensions.standby.source.SourceException;
@@ -38,13 +39,13 @@ final class ForwardedCall<Q extends Message, R extends Message> {
     private static final long UNCOUNTED_BYTES = 32 << 10;
 
     private final LocalMember member;
-    private final Call call;
+    private final CallContext call;
     private final Forwardable<Q, R> operation;
     private final long startNanos;
     private final MemoryBudgets.Reservation responseMemory;
     private volatile boolean lacksMemory;
 
-    ForwardedCall(LocalMember member, Call call, Forwardable<Q, R> operation) {
+    ForwardedCall(LocalMember member, CallContext call, Forwardable<Q, R> operation) {
         this.member = member;
         this.call = call;
         this.operation = operation;

@@ -1,5 +1,6 @@
 package io.actd.extensions.standby;
 
+import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.protocol.api.AuthenticateRequest;
@@ -15,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * The login of a client. A standby that forwards writes also logs the client in at the source, and attaches the
  * source's token to its own. So each member can forward calls as that user, and none stores a password or a token.
  */
-record ForwardedLogin(LocalMember member, Call call, AuthenticateRequest request) {
+record ForwardedLogin(LocalMember member, CallContext call, AuthenticateRequest request) {
     CompletionStage<Optional<Message>> run() {
         var checked = member.auth();
         return logInHere()

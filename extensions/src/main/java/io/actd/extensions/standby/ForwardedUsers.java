@@ -1,5 +1,6 @@
 package io.actd.extensions.standby;
 
+import io.actd.requests.CallContext;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
@@ -47,7 +48,7 @@ final class ForwardedUsers {
      *
      * @param mayWait whether the call may wait for changed users
      */
-    CompletionStage<Sender> senderOf(Call call, SourceMember to, boolean mayWait) {
+    CompletionStage<Sender> senderOf(CallContext call, SourceMember to, boolean mayWait) {
         var token = sourceToken(call);
         if (token != null) return Stages.of(to.login().sender(token));
         if (!member.auth().enabled() || call.permissions().identity().user().isEmpty()) {
@@ -69,7 +70,7 @@ final class ForwardedUsers {
      * Uses the source's token of a client now and then. A simple token expires there when it is idle, and a client that
      * has only read for a while may not expect that.
      */
-    void refreshToken(Call call) {
+    void refreshToken(CallContext call) {
         var token = sourceToken(call);
         if (token == null || refreshed.getIfPresent(token.hashCode()) != null || call.userName() == null) return;
         refreshed.put(token.hashCode(), true);
@@ -77,11 +78,11 @@ final class ForwardedUsers {
     }
 
     /** Returns whether the client has logged in, and so can do that again. */
-    static boolean hasToken(Call call) {
+    static boolean hasToken(CallContext call) {
         return call.clientCredentials() instanceof Presented presented && presented.token != null;
     }
 
-    private static @Nullable String sourceToken(Call call) {
+    private static @Nullable String sourceToken(CallContext call) {
         var token = call.clientCredentials() instanceof Presented presented ? presented.attachment : null;
         return token != null && !token.isEmpty() && TOKEN_CHARACTERS.matchesAllOf(token) ? token : null;
     }

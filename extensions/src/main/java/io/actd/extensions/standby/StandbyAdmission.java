@@ -1,5 +1,6 @@
 package io.actd.extensions.standby;
 
+import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.PutMetadata;
@@ -39,13 +40,13 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
                 "it cannot copy the users and roles, for example because the source rejects its credentials");
     }
 
-    private boolean isStandby(Call call) {
+    private boolean isStandby(CallContext call) {
         var phase = StandbyTable.of(call.state()).state().getPhase();
         return phase == Phase.NONE ? settings.isEnabled() : !StandbyTable.acceptsWrites(phase);
     }
 
     /** Returns whether the call works before the standby has the source's users, when anybody may make it. */
-    private static boolean isAlwaysServed(Call call) {
+    private static boolean isAlwaysServed(CallContext call) {
         return switch (call.clientKind()) {
             case LOGIN, DISCOVERY, TAKEOVER -> true;
             default -> call.policy().priority() == Priority.STATUS;
@@ -55,16 +56,16 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
     /**
      * Raising an alarm is no maintenance. A standby must not accept a fence, because its source would go on writing.
      */
-    private static boolean isMaintenance(Call call) {
+    private static boolean isMaintenance(CallContext call) {
         return call.clientKind() == Kind.MAINTENANCE;
     }
 
-    private static boolean isWrite(Call call) {
+    private static boolean isWrite(CallContext call) {
         return call.policy().idempotence() != Idempotence.READ_ONLY;
     }
 
     @Override
-    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, Call call) {
+    public @Nullable CompletionStage<?> admit(RpcMethod<?> method, CallContext call) {
         if (!isStandby(call) || isAlwaysServed(call)) return null;
         var state = member.get().visibleState();
         if (state.getUsersOutdated()) throw RpcException.of(usersOutdated());
@@ -90,7 +91,7 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
 
     /** Ends an open stream at its first response after the users have become outdated, or have ceased to protect it. */
     @Override
-    public @Nullable Observer onBegin(RpcMethod<?> method, Call call) {
+    public @Nullable Observer onBegin(RpcMethod<?> method, CallContext call) {
         if (!method.descriptor().isServerStreaming() || !isStandby(call) || isAlwaysServed(call)) return null;
         return new Observer() {
             @Override
@@ -106,14 +107,14 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
     }
 
     @Override
-    public @Nullable CompletionStage<?> catchUp(RpcMethod<?> method, Call call) {
+    public @Nullable CompletionStage<?> catchUp(RpcMethod<?> method, CallContext call) {
         return isStandby(call) && needsSource(call)
                 ? member.get().sourceRevision.awaitCurrent()
                 : null;
     }
 
     /** Linearizable reads must see the source's state, and a write must not be denied for an old permission. */
-    private boolean needsSource(Call call) {
+    private boolean needsSource(CallContext call) {
         // A standby of this standby takes the revision for its own reads from that response.
         if (call.operation().request() instanceof AuthStatusRequest) {
             return Fence.isStandbyName(call.caller().apiVersion());
@@ -126,7 +127,7 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
     }
 
     @Override
-    public @Nullable CompletionStage<Optional<Message>> intercept(RpcMethod<?> method, Call call) {
+    public @Nullable CompletionStage<Optional<Message>> intercept(RpcMethod<?> method, CallContext call) {
         if (!isStandby(call)) {
             FencedSource.requireUnfenced(call);
             return null;
@@ -146,7 +147,7 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
         return route(call, member.get());
     }
 
-    private @Nullable CompletionStage<Optional<Message>> route(Call call, LocalMember standby) {
+    private @Nullable CompletionStage<Optional<Message>> route(CallContext call, LocalMember standby) {
         var forwardable = settings.forwardsWrites() ? Forwardable.of(call.operation()) : null;
         if (forwardable != null
                 && (isWrite(call) || StandbyTable.follows(standby.state().getPhase()))) {
@@ -156,16 +157,16 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
         return !isWrite(call) || (settings.forwardsWrites() && consistsOfCommands(call)) ? null : refuse(standby);
     }
 
-    private static boolean consistsOfCommands(Call call) {
+    private static boolean consistsOfCommands(CallContext call) {
         return call.operation() instanceof PhysicalCompact
                 || (call.policy().kind() == Kind.LOCK && !(call.operation() instanceof Command));
     }
 
-    private static void requireForwardable(Call call) {
+    private static void requireForwardable(CallContext call) {
         var request = call.operation().request();
         // The source may accept more, which this standby could not copy.
         EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize()
-                > call.processor().settings().limits().maxRequestBytes());
+                > call.limits().maxRequestBytes());
         var caller = call.caller();
         EtcdError.STANDBY_READ_ONLY.throwIf(
                 !call.isNested()

@@ -1,5 +1,6 @@
 package io.actd.extensions.timeline;
 
+import io.actd.requests.CallContext;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -26,7 +27,7 @@ final class CallMeter implements CallListener.Observer {
 
     private final RecentActivity activity;
     private final RpcMethod<?> method;
-    private final Call call;
+    private final CallContext call;
     private final boolean isStream;
 
     private boolean requestRecorded;
@@ -34,7 +35,7 @@ final class CallMeter implements CallListener.Observer {
     private long recordedQueueNanos;
     private long recordedBusyNanos;
 
-    CallMeter(RecentActivity activity, RpcMethod<?> method, Call call) {
+    CallMeter(RecentActivity activity, RpcMethod<?> method, CallContext call) {
         this.activity = activity;
         this.method = method;
         this.call = call;

@@ -1,5 +1,6 @@
 package io.actd.extensions.timeline;
 
+import io.actd.requests.CallContext;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.SlowRequest;
 import io.actd.requests.Call;
@@ -43,7 +44,7 @@ final class RecentActivity implements CallListener {
     }
 
     @Override
-    public Observer onBegin(RpcMethod<?> method, Call call) {
+    public Observer onBegin(RpcMethod<?> method, CallContext call) {
         return new CallMeter(this, method, call);
     }
 

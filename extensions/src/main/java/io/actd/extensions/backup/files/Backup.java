@@ -14,7 +14,7 @@ public sealed interface Backup extends Closeable permits BackupDirectory, Backup
      *
      * @param location a directory, or {@code s3://BUCKET/PREFIX}
      * @param log receives the progress of long downloads
-     * @throws CommandException if the location is a malformed or unsupported URL
+     * @throws io.actd.extensions.api.tool.CommandException if the location is a malformed or unsupported URL
      */
     static Backup open(String location, Consumer<String> log) throws IOException {
         if (!isUrl(location)) return new BackupDirectory(Path.of(location));
