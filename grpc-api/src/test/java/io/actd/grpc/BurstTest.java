@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.requests.CallContext;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.grpc.call.Exchanges;
@@ -30,7 +29,7 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.CallTimes;
 import io.actd.requests.Caller;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.grpc.config.ApiExtensions;
@@ -23,7 +22,7 @@ import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.AuthConfig;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.JwtClaims;
 import io.actd.requests.RpcException;

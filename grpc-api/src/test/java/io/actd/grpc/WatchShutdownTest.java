@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.requests.CallContext;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.KVGrpc;
@@ -14,6 +13,7 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;

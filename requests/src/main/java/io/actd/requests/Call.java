@@ -1,6 +1,5 @@
 package io.actd.requests;
 
-import io.actd.statemachine.operation.RequestLimits;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.MemoryBudgets;
@@ -25,6 +24,7 @@ import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Operation.Priority;
 import io.actd.statemachine.operation.Operation.Work;
 import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.time.Duration;
 import java.util.Objects;

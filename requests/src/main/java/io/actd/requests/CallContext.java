@@ -1,37 +1,17 @@
 package io.actd.requests;
 
-import io.actd.statemachine.operation.RequestLimits;
 import com.google.protobuf.Message;
 import io.actd.actors.member.MemberApi;
-import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
-import io.actd.protocol.EtcdError;
 import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
-import io.actd.protocol.RequestId;
-import io.actd.protocol.api.TxnRequest;
-import io.actd.requests.memory.ClientMemory;
 import io.actd.requests.memory.ConnectionShare;
 import io.actd.requests.scheduler.Client;
-import io.actd.requests.scheduler.Flow;
-import io.actd.requests.scheduler.Requester;
-import io.actd.statemachine.auth.AuthChecks;
-import io.actd.statemachine.auth.AuthState;
-import io.actd.statemachine.kv.Txn;
-import io.actd.statemachine.operation.AuthInfo;
-import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
-import io.actd.statemachine.operation.Operation.Consistency;
-import io.actd.statemachine.operation.Operation.Priority;
-import io.actd.statemachine.operation.Operation.Work;
 import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
-import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link CallListener} sees of a {@link Call}. The methods are thread-safe. */
@@ -59,7 +39,8 @@ public interface CallContext {
     Client client();
 
     /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
-    @Nullable String userName();
+    @Nullable
+    String userName();
 
     /**
      * Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions.

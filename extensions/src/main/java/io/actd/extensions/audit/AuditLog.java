@@ -1,13 +1,12 @@
 package io.actd.extensions.audit;
 
-import io.actd.requests.CallContext;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MembershipEvent;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;

@@ -1,11 +1,10 @@
 package io.actd.extensions.audit;
 
-import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;

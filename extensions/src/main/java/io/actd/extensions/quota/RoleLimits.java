@@ -1,12 +1,11 @@
 package io.actd.extensions.quota;
 
-import io.actd.requests.CallContext;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AuthenticateRequest;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;

@@ -2,7 +2,6 @@ package io.actd.extensions.rootuser;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.actd.requests.CallContext;
 import com.google.common.base.Throwables;
 import com.google.protobuf.Message;
 import io.actd.extensions.api.Extension;
@@ -16,7 +15,7 @@ import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserChangePasswordRequest;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;

@@ -1,10 +1,9 @@
 package io.actd.extensions.standby;
 
-import io.actd.requests.CallContext;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.statemachine.operation.Operation.Idempotence;
 import io.actd.statemachine.operation.Operation.Kind;
 import io.actd.statemachine.operation.Operation.Priority;

@@ -1,6 +1,5 @@
 package io.actd.extensions.standby;
 
-import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.extensions.standby.source.Sender;
 import io.actd.extensions.standby.source.SourceException;
@@ -10,7 +9,7 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcException;
 import io.actd.statemachine.operation.Operation;

@@ -1,11 +1,10 @@
 package io.actd.extensions.standby;
 
-import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.Caller.Credentials.Presented;
 import io.actd.statemachine.auth.AuthState;
 import java.util.Optional;

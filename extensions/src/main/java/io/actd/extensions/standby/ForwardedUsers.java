@@ -1,13 +1,12 @@
 package io.actd.extensions.standby;
 
-import io.actd.requests.CallContext;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.actd.extensions.standby.source.Sender;
 import io.actd.protocol.EtcdError;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.Caller.Credentials.Presented;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

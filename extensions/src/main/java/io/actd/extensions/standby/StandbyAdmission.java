@@ -1,6 +1,5 @@
 package io.actd.extensions.standby;
 
-import io.actd.requests.CallContext;
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.PutMetadata;
@@ -8,7 +7,7 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AuthStatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.extension.StandbyState.Phase;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
@@ -165,8 +164,8 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
     private static void requireForwardable(CallContext call) {
         var request = call.operation().request();
         // The source may accept more, which this standby could not copy.
-        EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize()
-                > call.limits().maxRequestBytes());
+        EtcdError.REQUEST_TOO_LARGE.throwIf(
+                request.getSerializedSize() > call.limits().maxRequestBytes());
         var caller = call.caller();
         EtcdError.STANDBY_READ_ONLY.throwIf(
                 !call.isNested()

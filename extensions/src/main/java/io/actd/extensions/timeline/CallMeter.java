@@ -1,6 +1,5 @@
 package io.actd.extensions.timeline;
 
-import io.actd.requests.CallContext;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -8,7 +7,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.SlowRequest;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.CallTimes.Phase;
 import io.actd.requests.GrpcStatus;

@@ -1,9 +1,8 @@
 package io.actd.extensions.timeline;
 
-import io.actd.requests.CallContext;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.SlowRequest;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Client;

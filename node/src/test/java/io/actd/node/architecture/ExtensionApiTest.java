@@ -74,7 +74,8 @@ class ExtensionApiTest {
         assertEquals(
                 internals(List.of(packageInfo(feature))),
                 internals(code),
-                feature + " may name only types with @ExtensionApi, and exactly those in its @UsesInternals. Use the API, or"
+                feature
+                        + " may name only types with @ExtensionApi, and exactly those in its @UsesInternals. Use the API, or"
                         + " extend it; see docs/design/internals/extensions.md");
     }
 

@@ -1,8 +1,8 @@
 package io.actd.persistence.mvcc.index;
 
-import io.actd.protocol.ExtensionApi;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.protocol.ExtensionApi;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
