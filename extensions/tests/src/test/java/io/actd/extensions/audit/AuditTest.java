@@ -28,7 +28,7 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
-import io.actd.requests.Call;
+import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RpcMethod;
@@ -97,7 +97,7 @@ class AuditTest {
     private static CallListener observing(Supplier<CallListener.Observer> observer) {
         return new CallListener() {
             @Override
-            public Observer onBegin(RpcMethod<?> method, Call call) {
+            public Observer onBegin(RpcMethod<?> method, CallContext call) {
                 return observer.get();
             }
         };
