@@ -18,8 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -42,7 +40,6 @@ class TimedScenariosTest {
 
     private static final int MAX_SHORT_RUNS = 20;
 
-    private static final String ETCD_BUG = "[A-Z]\\d+";
     private static final Pattern ROW = Pattern.compile("^\\| ((?:[A-Z]\\d+(?:, )?)+)[ (]", Pattern.MULTILINE);
     private static final Pattern NOT_SIMULATED = Pattern.compile("^- ((?:[A-Z]\\d+(?:, )?)+): ", Pattern.MULTILINE);
 
@@ -51,40 +48,8 @@ class TimedScenariosTest {
 
     private static final long SECOND = 1_000_000_000L;
 
-    static List<String> scenarios() {
-        return TestSize.of(sample(), TimedScenarios.names());
-    }
-
-    /**
-     * Selects all scenarios of actd's own. Adds those of etcd's bugs, for which the track record names further tests,
-     * until the selection requires every event that any scenario requires.
-     */
-    private static List<String> sample() {
-        var candidates = TimedScenarios.all();
-        var selected = new ArrayList<>(candidates);
-        selected.removeIf(scenario -> scenario.name.matches(ETCD_BUG));
-        var missing = requiredEvents(candidates);
-        missing.removeAll(requiredEvents(selected));
-        while (!missing.isEmpty()) {
-            var best = Collections.max(
-                    candidates, Comparator.comparingLong(scenario -> requiredEvents(List.of(scenario)).stream()
-                            .filter(missing::contains)
-                            .count()));
-            selected.add(best);
-            missing.removeAll(requiredEvents(List.of(best)));
-        }
-        return selected.stream().map(scenario -> scenario.name).toList();
-    }
-
-    private static Set<String> requiredEvents(List<TimedScenario> scenarios) {
-        return scenarios.stream()
-                .flatMap(scenario -> scenario.requirements.stream())
-                .map(Requirement::description)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
     @ParameterizedTest
-    @MethodSource("scenarios")
+    @MethodSource("io.actd.simulation.scenario.TimedScenarios#names")
     @Tag("slow")
     void scenario_meetsRequirementsWithoutViolations(String name) {
         var scenario = TimedScenarios.named(name);
@@ -125,7 +90,10 @@ class TimedScenariosTest {
     }
 
     static List<Kind> kindsThatNoScenarioRequires() {
-        var required = requiredEvents(TimedScenarios.all());
+        var required = TimedScenarios.all().stream()
+                .flatMap(scenario -> scenario.requirements.stream())
+                .map(Requirement::description)
+                .collect(Collectors.toSet());
         return Stream.of(Kind.values())
                 .filter(kind -> !required.contains(kind.name()) && !NOT_PLANNED.contains(kind))
                 .toList();
@@ -175,7 +143,7 @@ class TimedScenariosTest {
         var record = Files.readString(Path.of("../../docs/design/track-record.md"));
         var table = record.substring(record.indexOf("| scenario | ")).split("(?m)^## ", 2)[0];
         var simulated = TimedScenarios.names().stream()
-                .filter(name -> name.matches(ETCD_BUG))
+                .filter(name -> name.matches("[A-Z]\\d+"))
                 .collect(Collectors.toSet());
         var accountedFor = ids(NOT_SIMULATED, table);
         accountedFor.addAll(simulated);
