@@ -41,6 +41,7 @@ class WindowsIT {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-Djava.io.tmpdir=Z:" + temporary,
+                        "-Dactd.log=WARN", // a member that waits for its peers says why
                         "-Dactd.fullSize=" + TestSize.of(false, true),
                         "-cp",
                         classPath,
