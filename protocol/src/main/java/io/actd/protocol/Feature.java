@@ -62,7 +62,13 @@ public enum Feature {
     COMPRESSED_SNAPSHOTS(22, "0.7.0"),
 
     /** A token can be revoked. */
-    LOGOUT(23, "0.7.0");
+    LOGOUT(23, "0.7.0"),
+
+    /** A role can carry a right, such as that to take a backup. */
+    RIGHTS(24, "0.7.0"),
+
+    /** An entry can name the roles of a caller whom an outside issuer has authenticated. */
+    EXTERNAL_USERS(25, "0.7.0");
 
     private final int level;
     private final String since;

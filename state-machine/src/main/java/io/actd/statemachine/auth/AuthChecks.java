@@ -85,7 +85,7 @@ public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseTable l
         for (int checked = 0; key != null && checked < limit; checked++) {
             if (access == Permission.Type.WRITE) requireWrite(KeyRange.of(key, ByteString.EMPTY));
             else requireRead(KeyRange.of(key, ByteString.EMPTY));
-            var end = auth.endOfPermission(identity().user(), access, key);
+            var end = auth.endOfPermission(identity(), access, key);
             key = end == null ? null : leases.ceilingKey(leaseId, end);
         }
         requireUser();

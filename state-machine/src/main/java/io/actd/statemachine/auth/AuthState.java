@@ -1,5 +1,6 @@
 package io.actd.statemachine.auth;
 
+import java.util.Objects;
 import com.google.common.collect.MapMaker;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -161,6 +162,13 @@ public final class AuthState {
         return find(users, name);
     }
 
+    /** Returns the user with the roles that count for this caller, or null if there is no such user. */
+    public @Nullable User user(AuthInfo caller) {
+        var external = caller.externalRoles();
+        if (external == null) return user(caller.user());
+        return User.newBuilder().setName(ByteString.copyFromUtf8(caller.user())).addAllRoles(external).build();
+    }
+
     /** Returns the digest of the user with this name, or null if there is none. */
     public @Nullable UserDigest digest(String name) {
         var user = user(name);
@@ -202,7 +210,7 @@ public final class AuthState {
     public @Nullable EtcdError checkAdmin(AuthInfo caller) {
         if (!enabled) return null;
         if (caller.user().isEmpty()) return EtcdError.USER_EMPTY;
-        var user = user(caller.user());
+        var user = user(caller);
         if (user == null) return EtcdError.USER_NOT_FOUND;
         return isRoot(user) ? null : EtcdError.PERMISSION_DENIED;
     }
@@ -213,9 +221,9 @@ public final class AuthState {
         if (!enabled) return null;
         if (caller.authRevision() == 0) return EtcdError.USER_EMPTY;
         if (Long.compareUnsigned(caller.authRevision(), revision) < 0) return EtcdError.AUTH_OLD_REVISION; // spec A-24
-        var user = user(caller.user());
+        var user = user(caller);
         if (user == null) return EtcdError.PERMISSION_DENIED;
-        return ranges(caller.user(), user, access).cover(range.key(), range.end()) ? null : EtcdError.PERMISSION_DENIED;
+        return ranges(caller, user, access).cover(range.key(), range.end()) ? null : EtcdError.PERMISSION_DENIED;
     }
 
     /**
@@ -223,15 +231,17 @@ public final class AuthState {
      * that permission.
      */
     @Nullable
-    ByteString endOfPermission(String user, Permission.Type access, ByteString key) {
-        var end = ranges(user, requireUser(user), access).furthestEnd(key.toByteArray());
+    ByteString endOfPermission(AuthInfo caller, Permission.Type access, ByteString key) {
+        var end = ranges(caller, Objects.requireNonNull(user(caller)), access).furthestEnd(key.toByteArray());
         return end == null ? null : ByteString.copyFrom(end);
     }
 
-    private UserRanges ranges(String name, User user, Permission.Type access) {
-        if (user.getRolesCount() <= MAX_UNCACHED_ROLES) return collectRanges(user, access);
+    private UserRanges ranges(AuthInfo caller, User user, Permission.Type access) {
+        if (user.getRolesCount() <= MAX_UNCACHED_ROLES || caller.externalRoles() != null) {
+            return collectRanges(user, access);
+        }
         var cached = access == Permission.Type.READ ? readRanges : writeRanges;
-        return cached.computeIfAbsent(name, absent -> collectRanges(user, access));
+        return cached.computeIfAbsent(caller.user(), absent -> collectRanges(user, access));
     }
 
     private UserRanges collectRanges(User user, Permission.Type access) {
