@@ -4,6 +4,7 @@ import io.actd.client.Call.Idempotency;
 import io.actd.client.Settings.Login;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestId;
+import io.actd.protocol.TokenFile;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
@@ -19,6 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts calls and tracks those in flight. A single timer checks their deadlines; it runs only while there are calls.
@@ -35,11 +37,11 @@ final class ActiveCalls {
     private final AtomicBoolean sweeping = new AtomicBoolean();
     private volatile boolean closed;
 
-    ActiveCalls(Settings settings, Endpoints endpoints, ScheduledExecutorService timer) {
+    ActiveCalls(Settings settings, @Nullable TokenFile tokenFile, Endpoints endpoints, ScheduledExecutorService timer) {
         this.settings = settings;
         this.endpoints = endpoints;
         this.timer = timer;
-        this.authToken = new AuthToken(settings.login(), this::login);
+        this.authToken = new AuthToken(settings.login(), tokenFile, this::login);
     }
 
     Settings settings() {

@@ -459,7 +459,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
      */
     private synchronized Action decide(Attempt attempt, Status status, Action action) {
         if (action != Action.LOGIN && action != Action.REJECTED) return action;
-        if (action == Action.LOGIN && calls.authToken().isEnabled() && ++logins <= MAX_LOGINS) {
+        if (action == Action.LOGIN && calls.authToken().canReplace(attempt.token) && ++logins <= MAX_LOGINS) {
             tried.remove(attempt.endpoint);
             return Action.LOGIN;
         }

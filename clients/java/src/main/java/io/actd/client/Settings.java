@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.actd.protocol.ServerUrl;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the trusted CAs and the client certificate; null for the JDK's CAs and no certificate
  * @param namespace the prefix that is added to every key; empty for none
  * @param interceptors observe every request, in this order
+ * @param tokenFile has the token that is sent instead of a login; null for none
  */
 public record Settings(
         List<URI> endpoints,
@@ -29,7 +31,8 @@ public record Settings(
         @Nullable Login login,
         @Nullable Tls tls,
         Bytes namespace,
-        List<CallInterceptor> interceptors) {
+        List<CallInterceptor> interceptors,
+        @Nullable Path tokenFile) {
     /** Name and password of a user. */
     public record Login(String user, String password) {
         /** Hides the password. */
@@ -42,8 +45,8 @@ public record Settings(
     /**
      * Validates the settings.
      *
-     * @throws IllegalArgumentException if there is no endpoint, a duration is not positive, or TLS is set with only
-     *     {@code http} endpoints
+     * @throws IllegalArgumentException if there is no endpoint, a duration is not positive, TLS is set with only
+     *     {@code http} endpoints, or there is both a login and a token file
      */
     public Settings {
         endpoints = List.copyOf(endpoints);
@@ -53,11 +56,26 @@ public record Settings(
         if (timeout.compareTo(Duration.ZERO) <= 0 || hedgeDelay.compareTo(Duration.ZERO) <= 0) {
             throw new IllegalArgumentException("timeout and hedge delay must be positive");
         }
+        if (login != null && tokenFile != null) {
+            throw new IllegalArgumentException("both a login and a token file are given; choose one");
+        }
         if (new Tls(null, null, null).equals(tls)) tls = null;
         if (tls != null && endpoints.stream().allMatch(url -> "http".equalsIgnoreCase(url.getScheme()))) {
             throw new IllegalArgumentException(
                     "certificates are given, but all endpoints begin with http://: " + endpoints);
         }
+    }
+
+    /** Creates settings without a token file. */
+    public Settings(
+            List<URI> endpoints,
+            Duration timeout,
+            Duration hedgeDelay,
+            @Nullable Login login,
+            @Nullable Tls tls,
+            Bytes namespace,
+            List<CallInterceptor> interceptors) {
+        this(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors, null);
     }
 
     /** Creates settings without a namespace or interceptors. */
@@ -95,17 +113,35 @@ public record Settings(
 
     /** Returns a copy with another timeout for each call. */
     public Settings withTimeout(Duration timeout) {
-        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors, tokenFile);
     }
 
     /** Returns a copy with another delay after which an idempotent request is also sent to a second endpoint. */
     public Settings withHedgeDelay(Duration hedgeDelay) {
-        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors, tokenFile);
     }
 
-    /** Returns a copy that authenticates as this user. */
+    /**
+     * Returns a copy that authenticates as this user.
+     *
+     * @throws IllegalArgumentException if the settings have a token file
+     */
     public Settings withLogin(String user, String password) {
-        return new Settings(endpoints, timeout, hedgeDelay, new Login(user, password), tls, namespace, interceptors);
+        var credentials = new Login(user, password);
+        return new Settings(endpoints, timeout, hedgeDelay, credentials, tls, namespace, interceptors, tokenFile);
+    }
+
+    /**
+     * Returns a copy that authenticates with the token in this file, such as that of a Kubernetes service account. The
+     * client reads the file again when its token is a second old, and whenever a member rejects it. While the file is
+     * missing or empty, the previous token stays in use.
+     *
+     * @param file has only the token; {@link Store#connect} throws an {@link IllegalArgumentException} if it has none
+     * @throws IllegalArgumentException if the settings have a login
+     */
+    public Settings withTokenFile(Path file) {
+        requireNonNull(file, "file");
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors, file);
     }
 
     /**
@@ -114,7 +150,7 @@ public record Settings(
      * @throws IllegalArgumentException if all endpoints begin with {@code http://}, which is never encrypted
      */
     public Settings withTls(Tls tls) {
-        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, interceptors, tokenFile);
     }
 
     /**
@@ -125,17 +161,18 @@ public record Settings(
      * @param prefix used as it is, so it should end with a separator, e.g. {@code shop/}
      */
     public Settings withNamespace(String prefix) {
-        return new Settings(endpoints, timeout, hedgeDelay, login, tls, Bytes.of(prefix), interceptors);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, Bytes.of(prefix), interceptors, tokenFile);
     }
 
     /** Returns a copy with one more interceptor. */
     public Settings withInterceptor(CallInterceptor interceptor) {
         var all = Stream.concat(interceptors.stream(), Stream.of(interceptor)).toList();
-        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, all);
+        return new Settings(endpoints, timeout, hedgeDelay, login, tls, namespace, all, tokenFile);
     }
 
     /** Returns a copy with only this endpoint. */
     Settings withEndpoint(String endpoint) {
-        return new Settings(List.of(url(endpoint)), timeout, hedgeDelay, login, tls, namespace, interceptors);
+        var only = List.of(url(endpoint));
+        return new Settings(only, timeout, hedgeDelay, login, tls, namespace, interceptors, tokenFile);
     }
 }

@@ -39,11 +39,12 @@ public final class Store implements AutoCloseable {
 
     private Store(Settings settings) {
         this.settings = settings;
+        var tokenFile = AuthToken.open(settings.tokenFile()); // first, because a failure must leave nothing open
         this.endpoints = new Endpoints(settings);
         var scheduled = new ScheduledThreadPoolExecutor(1, Threads.daemons("actd-client-timer"));
         scheduled.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.timer = scheduled;
-        this.calls = new ActiveCalls(settings, endpoints, timer);
+        this.calls = new ActiveCalls(settings, tokenFile, endpoints, timer);
         this.rpc = new StoreCalls(calls);
         this.watches = new WatchMultiplexer(calls, rpc, timer);
         this.async = new AsyncStore(settings, rpc, watches, timer);
@@ -62,7 +63,7 @@ public final class Store implements AutoCloseable {
     /**
      * Connects with credentials, certificates or other timeouts.
      *
-     * @throws IllegalArgumentException if a certificate cannot be read
+     * @throws IllegalArgumentException if a certificate or the token file cannot be read
      */
     public static Store connect(Settings settings) {
         return new Store(settings);

@@ -280,7 +280,7 @@ final class WatchMultiplexer {
             resyncOrFail(
                     watcher,
                     new CompactedException(EtcdError.COMPACTED.text(), "OUT_OF_RANGE", message.getCompactRevision()));
-        } else if (loginMayHelp && calls.authToken().isEnabled()) {
+        } else if (loginMayHelp && waitsForAnotherToken(watcher)) {
             if (stream != null) stream.restart();
         } else {
             all.remove(watcher);
@@ -290,6 +290,12 @@ final class WatchMultiplexer {
                             : new StoreException(
                                     reason.isEmpty() ? "the server canceled the watch" : reason, "CANCELLED"));
         }
+    }
+
+    /** A watch that has run waits until its token file is renewed. A new watch fails at once, as a call does. */
+    private boolean waitsForAnotherToken(WatchState watcher) {
+        if (watcher.created.isDone() || stream == null) return calls.authToken().isEnabled();
+        return calls.authToken().canReplace(stream.token);
     }
 
     /**

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.ServerUrl;
+import io.actd.protocol.TokenFile;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
@@ -45,6 +46,7 @@ public final class RpcClient implements AutoCloseable {
      * @param callTimeout for unary calls; zero for none
      * @param user empty to skip authentication
      * @param token used instead of user and password; empty for none
+     * @param tokenFile is read for each call, and used instead of all other credentials; null for none
      */
     public record Settings(
             List<URI> endpoints,
@@ -53,13 +55,26 @@ public final class RpcClient implements AutoCloseable {
             Duration callTimeout,
             String user,
             String password,
-            String token) {
+            String token,
+            @Nullable TokenFile tokenFile) {
+        /** Creates settings without a token file. */
+        public Settings(
+                List<URI> endpoints,
+                TlsOptions tls,
+                Duration dialTimeout,
+                Duration callTimeout,
+                String user,
+                String password,
+                String token) {
+            this(endpoints, tls, dialTimeout, callTimeout, user, password, token, null);
+        }
+
         public Settings withEndpoint(URI endpoint) {
             return withEndpoints(List.of(endpoint));
         }
 
         public Settings withEndpoints(List<URI> urls) {
-            return new Settings(urls, tls, dialTimeout, callTimeout, user, password, token);
+            return new Settings(urls, tls, dialTimeout, callTimeout, user, password, token, tokenFile);
         }
 
         /** Returns a copy with the first endpoint moved to the end. */
@@ -109,6 +124,15 @@ public final class RpcClient implements AutoCloseable {
     /** Returns the token that the calls carry, or null if there is none yet. */
     public @Nullable String token() {
         return token;
+    }
+
+    /** Returns whether the token file has another token than the one that the last call has carried. */
+    public boolean hasNewToken() {
+        return settings.tokenFile != null && !settings.tokenFile.read().equals(token);
+    }
+
+    private void readTokenFile() {
+        if (settings.tokenFile != null) token = settings.tokenFile.read();
     }
 
     /** Adds a header to all later calls. */
@@ -195,6 +219,7 @@ public final class RpcClient implements AutoCloseable {
         var ready = channel();
         var headers = new Metadata();
         headers.merge(commonHeaders);
+        readTokenFile();
         if (token != null) headers.put(key("token"), token);
         for (int i = 0; i < more.length; i += 2) headers.put(key(more[i]), more[i + 1]);
         return new RpcStream<>(ready, method, timeout, timeout.isZero() ? settings.callTimeout : timeout, headers);
@@ -226,7 +251,7 @@ public final class RpcClient implements AutoCloseable {
     }
 
     private boolean needsLogin() {
-        return token == null && !settings.user.isEmpty();
+        return token == null && settings.tokenFile == null && !settings.user.isEmpty();
     }
 
     /** Like etcdctl, a login tolerates a server that has authentication disabled (spec CT-3). */
@@ -261,6 +286,7 @@ public final class RpcClient implements AutoCloseable {
 
     /** Returns the token for {@link #callWithoutQuorum}, or null if it needs none. */
     private @Nullable String statusToken(Function<StatusAuthenticateRequest, AuthenticateResponse> exchange) {
+        readTokenFile();
         if (!needsLogin()) return token;
         var request =
                 StatusAuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);

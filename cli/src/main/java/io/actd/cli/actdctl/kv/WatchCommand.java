@@ -165,6 +165,7 @@ public final class WatchCommand extends ClientCommand {
                 stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
                 open.add(stream);
                 for (var next = stream.next(Long.MAX_VALUE); next != null; next = stream.next(Long.MAX_VALUE)) {
+                    if (next.getCanceled() && client.hasNewToken()) break; // the old token may be the reason
                     if (next.getCanceled()) throw canceled(next);
                     started = true;
                     var unseen = position.advance(next);

@@ -2,11 +2,15 @@ package io.actd.extensions.api.tool;
 
 import static picocli.CommandLine.ScopeType.INHERIT;
 
+import com.google.common.base.Suppliers;
+import io.actd.extensions.api.SavedText;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
+import io.actd.protocol.TokenFile;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -15,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -76,6 +81,14 @@ public abstract class GlobalFlags extends CommandGroup {
     @Option(names = "--password", description = "password, unless given in --user")
     String password = "";
 
+    @Option(names = "--password-file", description = "file with the password of --user")
+    @Nullable
+    String passwordFile;
+
+    @Option(names = "--token-file", description = "file with a token to use instead of a user; may change at any time")
+    @Nullable
+    String tokenFile;
+
     @Option(names = "--auth-jwt-token", description = "JWT to use instead of a user and password")
     String jwtToken = "";
 
@@ -88,6 +101,11 @@ public abstract class GlobalFlags extends CommandGroup {
     String discoverySrvName = "";
 
     private @Nullable FlagVariables variables;
+
+    /** A command may connect several times, but a pipe can be read only once. */
+    private final Supplier<String> savedPassword = Suppliers.memoize(this::readPasswordFile);
+
+    private final Supplier<TokenFile> savedToken = Suppliers.memoize(this::openTokenFile);
 
     public final PasswordPrompt passwords = new PasswordPrompt();
 
@@ -161,11 +179,40 @@ public abstract class GlobalFlags extends CommandGroup {
         throw CommandException.badArguments("open " + name + ": no such file or directory");
     }
 
+    private String readPasswordFile() {
+        if (user.isEmpty()) throw CommandException.badArguments("--password-file needs --user");
+        if (!password.isEmpty() || !jwtToken.isEmpty()) {
+            throw CommandException.badArguments("--password-file cannot be combined with --password or --auth-jwt-token");
+        }
+        try {
+            var saved = SavedText.readPassword(Objects.requireNonNull(file("password-file", passwordFile)));
+            if (saved.isEmpty()) throw new IOException(passwordFile + ": the file is empty");
+            return saved;
+        } catch (IOException e) {
+            throw CommandException.badArguments("--password-file: " + CommandRunner.reason(e));
+        }
+    }
+
+    private TokenFile openTokenFile() {
+        if (!user.isEmpty() || !password.isEmpty() || passwordFile != null || !jwtToken.isEmpty()) {
+            throw CommandException.badArguments(
+                    "--token-file cannot be combined with --user, --password, --password-file or --auth-jwt-token");
+        }
+        try {
+            return new TokenFile(Objects.requireNonNull(file("token-file", tokenFile)));
+        } catch (IOException e) {
+            throw CommandException.badArguments("--token-file: " + CommandRunner.reason(e));
+        }
+    }
+
     public RpcClient.Settings settings() {
+        var token = tokenFile == null ? null : savedToken.get();
         var name = user;
         var secret = password;
         int colon = user.indexOf(':');
-        if (password.isEmpty() && colon >= 0) {
+        if (passwordFile != null) {
+            secret = savedPassword.get();
+        } else if (password.isEmpty() && colon >= 0) {
             name = user.substring(0, colon);
             secret = user.substring(colon + 1);
         } else if (password.isEmpty() && !user.isEmpty() && jwtToken.isEmpty()) {
@@ -173,7 +220,7 @@ public abstract class GlobalFlags extends CommandGroup {
             secret = password;
         }
         return new RpcClient.Settings(
-                urls(), tls(), GoText.duration("dial-timeout", dialTimeout), timeout(), name, secret, jwtToken);
+                urls(), tls(), GoText.duration("dial-timeout", dialTimeout), timeout(), name, secret, jwtToken, token);
     }
 
     /** Settings that never authenticate, and wait for at most the dial timeout without reconnecting. */
