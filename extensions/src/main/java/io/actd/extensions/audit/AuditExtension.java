@@ -5,6 +5,8 @@ import io.actd.extensions.api.Flags;
 import io.actd.extensions.api.MemberSetup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Writes the audit log if {@code --audit-log} is set. */
 public final class AuditExtension implements Extension {
@@ -23,10 +25,23 @@ public final class AuditExtension implements Extension {
         } catch (IOException e) {
             throw new UncheckedIOException("--audit-log " + settings.file() + ": " + e.getMessage(), e);
         }
-        setup.onClosed(file::close);
+        var readers = new LogReaders(file, settings.member(), setup.environment().clock()::nanoTime);
+        setup.onOpened(member -> recordEnds(readers, member.system()));
+        setup.onClosed(() -> {
+            readers.endIdle(Duration.ZERO);
+            file.close();
+        });
         setup.metrics().counter("actd_audit_dropped_total", "Audit log lines dropped.", file::dropped);
-        var log = new AuditLog(file, settings.kinds(), settings.prefixes());
+        var log = new AuditLog(file, settings.member(), settings.kinds(), settings.prefixes(), readers);
         setup.addCallListener(log);
         setup.addMemberListener(log);
+    }
+
+    /** The timer ends with the member's actor system. */
+    private static void recordEnds(LogReaders readers, ActorSystem<?> system) {
+        var interval = LogReaders.IDLE.dividedBy(6);
+        Runnable check = () -> readers.endIdle(LogReaders.IDLE);
+        var timer = system.scheduler().scheduleWithFixedDelay(interval, interval, check, system.executionContext());
+        system.getWhenTerminated().thenRun(timer::cancel);
     }
 }

@@ -1,10 +1,8 @@
 package io.actd.extensions.audit;
 
-import io.actd.persistence.environment.RotatingFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,12 +17,12 @@ import org.slf4j.LoggerFactory;
 final class AuditFile implements AuditSink, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
     private static final int LIMIT_BYTES = 8 << 20;
-    private static final int CHUNK_BYTES = 256 << 10;
     private static final long FLUSH_INTERVAL_MILLIS = 100;
     private static final long RETRY_MILLIS = 1000;
     private static final CompletableFuture<?> HAS_CAPACITY = CompletableFuture.completedFuture(null);
 
-    private final RotatingFile file;
+    private final String member;
+    private final AuditOutput output;
     /**
      * Lines beyond this size are dropped. If requests wait, it leaves capacity for the lines of those already admitted.
      */
@@ -43,12 +41,13 @@ final class AuditFile implements AuditSink, AutoCloseable {
     private volatile CompletableFuture<?> capacity = HAS_CAPACITY;
 
     /**
-     * Opens the file for appending, creating it if necessary.
+     * Opens the output. A file is created if necessary, and appended to.
      *
      * @throws IOException if the file cannot be opened
      */
     AuditFile(AuditSettings settings) throws IOException {
-        this.file = new RotatingFile(settings.file(), settings.rotation());
+        this.member = settings.member();
+        this.output = AuditOutput.open(settings);
         this.blockWhenFull = settings.blockWhenFull();
         this.maxBytes = blockWhenFull ? 2 * LIMIT_BYTES : LIMIT_BYTES;
         writer.start();
@@ -99,17 +98,17 @@ final class AuditFile implements AuditSink, AutoCloseable {
             signalCapacity();
         }
         try {
-            file.close();
+            output.close();
         } catch (IOException e) {
             log.atWarn().addKeyValue("error", e.getMessage()).log("failed to close audit log");
         }
     }
 
-    /** Writes whole lines, in chunks that are small compared with the rotation size. */
+    /** Writes whole lines, in chunks of the size that suits the output. */
     private void writeAll(List<byte[]> batch) {
         var chunk = new ByteArrayOutputStream();
         for (var line : batch) {
-            if (chunk.size() > 0 && chunk.size() + line.length > CHUNK_BYTES) {
+            if (chunk.size() > 0 && chunk.size() + line.length > output.chunkBytes()) {
                 writeWithRetries(chunk.toByteArray());
                 chunk.reset();
             }
@@ -122,8 +121,7 @@ final class AuditFile implements AuditSink, AutoCloseable {
     private void writeWithRetries(byte[] chunk) {
         for (int failures = 0; ; failures++) {
             try {
-                file.reopenIfMoved();
-                file.write(chunk, 0, chunk.length);
+                output.write(chunk);
                 return;
             } catch (IOException e) {
                 if (failures % 60 == 0) {
@@ -148,8 +146,12 @@ final class AuditFile implements AuditSink, AutoCloseable {
 
     private void recordDropped(long lost) {
         logDropped(lost);
-        var line = "{\"ts\":\"" + Instant.now() + "\",\"dropped\":" + lost + "}\n";
-        writeWithRetries(line.getBytes(StandardCharsets.US_ASCII));
+        try (var line = new AuditRecord(member)) {
+            line.json.writeNumberField("dropped", lost);
+            writeWithRetries(line.finish());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void signalCapacity() {

@@ -6,6 +6,8 @@ import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.MemberListener;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MembershipEvent;
+import io.actd.protocol.extension.ReadLogRequest;
+import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.Caller;
@@ -24,9 +26,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes one line of JSON for each request when it completes, and for each change of managed membership.
  *
+ * @param member the name of this member
  * @param prefixes only requests with a key under one of these, and requests without keys, are recorded; empty for all
+ * @param readers sums up the calls of those who follow the Raft log
  */
-record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
+record AuditLog(AuditSink sink, String member, Set<AuditKind> kinds, List<ByteString> prefixes, LogReaders readers)
         implements CallListener, MemberListener {
     @Override
     public @Nullable Observer onBegin(RpcMethod<?> method, CallContext call) {
@@ -52,10 +56,7 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
         return kind != null && kinds.contains(kind);
     }
 
-    /**
-     * Starts the record of a request, unless its kind is not recorded. It finds the user now, because the token may
-     * expire.
-     */
+    /** Starts the record of a request, unless its kind is not recorded. */
     @Nullable
     Entry begin(RpcMethod<?> method, Operation operation, CallContext call) {
         return records(AuditKind.of(operation.policy().kind())) ? new Entry(method, operation.request(), call) : null;
@@ -69,7 +70,7 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
     }
 
     private void write(MembershipEvent event) {
-        try (var line = new AuditRecord()) {
+        try (var line = new AuditRecord(member)) {
             var json = line.json;
             json.writeObjectFieldStart("membership");
             json.writeNumberField("version", event.getVersion());
@@ -89,7 +90,7 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
         private final RpcMethod<?> method;
         private final Message request;
         private final Caller caller;
-        private final @Nullable String user;
+        private final Requester requester;
         private final long startNanos = System.nanoTime();
         private @Nullable Message unaryResponse;
 
@@ -97,7 +98,7 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
             this.method = method;
             this.request = request;
             this.caller = call.caller();
-            this.user = call.userName();
+            this.requester = Requester.of(call);
         }
 
         @Override
@@ -107,15 +108,23 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
 
         @Override
         public void onEnd(GrpcStatus status) {
-            complete(status, unaryResponse);
+            if (needsOwnLine(status)) complete(status, unaryResponse);
+        }
+
+        private boolean needsOwnLine(GrpcStatus status) {
+            if (request instanceof ReadLogRequest read
+                    && unaryResponse instanceof ReadLogResponse page
+                    && status.equals(GrpcStatus.OK)) {
+                return readers.add(caller.connection(), requester, read, page);
+            }
+            return true;
         }
 
         void complete(GrpcStatus status, @Nullable Message response) {
             long micros = (System.nanoTime() - startNanos) / 1000;
-            try (var line = new AuditRecord()) {
+            try (var line = new AuditRecord(member)) {
                 var json = line.json;
-                if (user != null) line.writeField("user", user);
-                json.writeStringField("address", address());
+                requester.writeTo(line);
                 json.writeStringField("rpc", method.grpcPath());
                 if (caller.requestId() != null) line.writeField("request_id", caller.requestId());
                 json.writeFieldName("request");
@@ -134,13 +143,6 @@ record AuditLog(AuditSink sink, Set<AuditKind> kinds, List<ByteString> prefixes)
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-        }
-
-        private String address() {
-            var address = caller.origin().address();
-            if (address == null) return ":0";
-            var host = address.getAddress().getHostAddress();
-            return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
         }
 
         private long revision(@Nullable Message response) {

@@ -13,7 +13,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
-/** Builds one line of the audit log, which is a JSON object that begins with the time. */
+/** Builds one line of the audit log, which is a JSON object that begins with the time and the member. */
 final class AuditRecord implements Closeable {
     /**
      * Beyond this size a record lists only mutations, because a request may have thousands of keys of a megabyte each.
@@ -38,10 +38,11 @@ final class AuditRecord implements Closeable {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     final JsonGenerator json;
 
-    AuditRecord() throws IOException {
+    AuditRecord(String member) throws IOException {
         json = FACTORY.createGenerator(bytes);
         json.writeStartObject();
         json.writeStringField("ts", TIME.format(Instant.now()));
+        json.writeStringField("member", member);
     }
 
     /** Returns whether no more details should be added. */
@@ -50,10 +51,15 @@ final class AuditRecord implements Closeable {
     }
 
     void writeTo(AuditSink sink) throws IOException {
+        sink.write(finish());
+    }
+
+    /** Ends the object, and returns the line with its newline. */
+    byte[] finish() throws IOException {
         json.writeEndObject();
         json.flush();
         bytes.write('\n');
-        sink.write(bytes.toByteArray());
+        return bytes.toByteArray();
     }
 
     void writeField(String name, String text) throws IOException {

@@ -13,10 +13,13 @@ import java.util.Set;
 /**
  * The settings of the audit log.
  *
+ * @param member the name of this member
+ * @param file the names {@code stdout} and {@code stderr} stand for the streams
  * @param prefixes the key prefixes to audit; empty for all keys
  * @param blockWhenFull whether requests wait while the buffer is full; otherwise their lines are dropped and counted
  */
 record AuditSettings(
+        String member,
         Path file,
         Set<AuditKind> kinds,
         List<ByteString> prefixes,
@@ -30,6 +33,7 @@ record AuditSettings(
     static Optional<AuditSettings> of(Flags flags) {
         if (flags.text("audit-log").isEmpty()) return Optional.empty();
         return Optional.of(new AuditSettings(
+                flags.text("name"),
                 Path.of(flags.text("audit-log")),
                 kinds(flags.list("audit-log-kinds")),
                 flags.list("audit-log-prefixes").stream()

@@ -66,7 +66,7 @@ public final class AuditedFields {
             }
             complete = false;
             if (!keys.needsKeys()) continue;
-            try (var discarded = new AuditRecord()) {
+            try (var discarded = new AuditRecord("")) {
                 discarded.json.writeFieldName("element");
                 value(element, discarded, keys);
             }

@@ -3,7 +3,8 @@
  * contains values, passwords or tokens.
  *
  * <p>{@code AuditLog} listens to the calls and builds the lines, {@code AuditedFields} decides which fields of a
- * request they show, and {@code AuditFile} writes them.
+ * request they show, and {@code AuditFile} writes them to an {@code AuditOutput}. {@code LogReaders} sums up the calls
+ * of a continuous backup.
  */
 @NullMarked
 @UsesInternals({RotatingFile.class})

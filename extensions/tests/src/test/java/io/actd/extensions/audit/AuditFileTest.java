@@ -33,7 +33,7 @@ class AuditFileTest {
     private AuditFile open(String file, boolean blockWhenFull) throws IOException {
         var rotation = new RotatingFile.Rotation(1, 0, 0, false, false);
         return new AuditFile(
-                new AuditSettings(Path.of(file), Set.of(AuditKind.READ), List.of(), blockWhenFull, rotation));
+                new AuditSettings("m1", Path.of(file), Set.of(AuditKind.READ), List.of(), blockWhenFull, rotation));
     }
 
     @Test

@@ -83,7 +83,7 @@ class AuditTest {
 
     private TestServer start(Set<AuditKind> kinds, String... prefixes) throws Exception {
         var wanted = Stream.of(prefixes).map(ByteString::copyFromUtf8).toList();
-        return ExtensionServer.start(dir, setup -> setup.addCallListener(new AuditLog(lines, kinds, wanted)));
+        return ExtensionServer.start(dir, setup -> setup.addCallListener(auditLog(kinds, wanted)));
     }
 
     private TestServer start(CallListener... listeners) throws Exception {
@@ -91,7 +91,11 @@ class AuditTest {
     }
 
     private AuditLog auditLog() {
-        return new AuditLog(lines, EnumSet.allOf(AuditKind.class), List.of());
+        return auditLog(EnumSet.allOf(AuditKind.class), List.of());
+    }
+
+    private AuditLog auditLog(Set<AuditKind> kinds, List<ByteString> prefixes) {
+        return new AuditLog(lines, "m1", kinds, prefixes, new LogReaders(lines, "m1", System::nanoTime));
     }
 
     private static CallListener observing(Supplier<CallListener.Observer> observer) {
@@ -118,6 +122,7 @@ class AuditTest {
         try (var server = start(EnumSet.allOf(AuditKind.class))) {
             put(server, "a \"key\"\n€", SECRET);
             var line = lines.next();
+            assertEquals("m1", line.get("member").asText());
             assertEquals("/etcdserverpb.KV/Put", line.get("rpc").asText());
             assertEquals("{\"key\":\"a \\\"key\\\"\\n€\"}", line.get("request").toString());
             assertEquals("OK", line.get("code").asText());
