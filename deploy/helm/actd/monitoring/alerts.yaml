@@ -157,6 +157,61 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} drops log lines"
           runbook_url: "docs/operations/alerts.md#actdloglinesdropped"
+      - alert: ActdAuditLinesDropped
+        expr: increase(actd_audit_dropped_total{job!=""}[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} serves requests that its audit log does not record"
+          runbook_url: "docs/operations/alerts.md#actdauditlinesdropped"
+      # A short-lived certificate is usually renewed with a third of its lifetime left.
+      - alert: ActdCertificateExpiresSoon
+        expr: >-
+          actd_certificate_not_after_timestamp_seconds{job!="",flag!~".*-crl-file"} - time()
+          < clamp_max((actd_certificate_not_after_timestamp_seconds{job!=""} - actd_certificate_not_before_timestamp_seconds{job!=""}) / 5, 30 * 86400) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate from {{ $labels.flag }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          runbook_url: "docs/operations/alerts.md#actdcertificateexpiressoon"
+      - alert: ActdCertificateExpired
+        expr: actd_certificate_not_after_timestamp_seconds{job!="",flag!~".*-crl-file"} <= time()
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A certificate from {{ $labels.flag }} of {{ $labels.instance }} has expired"
+          runbook_url: "docs/operations/alerts.md#actdcertificateexpired"
+      - alert: ActdRevocationListOutdated
+        expr: >-
+          actd_certificate_not_after_timestamp_seconds{job!="",flag=~".*-crl-file"} - time()
+          < clamp_max((actd_certificate_not_after_timestamp_seconds{job!=""} - actd_certificate_not_before_timestamp_seconds{job!=""}) / 5, 30 * 86400)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A list from {{ $labels.flag }} of {{ $labels.instance }} is outdated, or soon will be"
+          runbook_url: "docs/operations/alerts.md#actdrevocationlistoutdated"
+      - alert: ActdDoctorCritical
+        expr: max by (cluster, namespace, job, check) (actd_doctor_findings{job!="",level="critical",check!~"certificate-expiry|crl-expiry"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The check {{ $labels.check }} of {{ $labels.job }} has a critical finding"
+          description: "actdctl doctor shows the evidence and the remedy."
+          runbook_url: "docs/operations/alerts.md#actddoctorcritical"
+      - alert: ActdDoctorWarning
+        expr: max by (cluster, namespace, job, check) (actd_doctor_findings{job!="",level="warning",check!~"certificate-expiry|crl-expiry"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The check {{ $labels.check }} of {{ $labels.job }} has a warning"
+          description: "actdctl doctor shows the evidence and the remedy."
+          runbook_url: "docs/operations/alerts.md#actddoctorwarning"
+      - alert: ActdDoctorStalled
+        expr: time() - actd_doctor_last_diagnosis_timestamp_seconds{job!=""} > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} no longer diagnoses its cluster"
+          runbook_url: "docs/operations/alerts.md#actddoctorstalled"
       - alert: ActdBackupStalled
         expr: time() - actd_backup_last_progress_timestamp_seconds{job!=""} > 120 or actd:backup:up{job!=""} == 0
         for: 3m

@@ -216,3 +216,70 @@ tests:
           - {labels: '{alertname="ActdStandbyBehind",job="x",instance="a"}', value: 1}
           - {labels: '{alertname="ActdStandbyUnverified",job="x",instance="a"}', value: 1}
           - {labels: '{alertname="ActdTakeoverIncomplete",job="x",instance="b",phase="promoted"}', value: 1}
+  - name: certificates and a revocation list near their ends, and one that lasts minutes is renewed in time
+    interval: 1m
+    input_series:
+      - {series: 'actd_certificate_not_before_timestamp_seconds{job="x",instance="a",flag="--cert-file",index="0"}', values: '-300+60x40'}
+      - {series: 'actd_certificate_not_after_timestamp_seconds{job="x",instance="a",flag="--cert-file",index="0"}', values: '300+60x40'}
+      - {series: 'actd_certificate_not_before_timestamp_seconds{job="x",instance="a",flag="--cert-file",index="1"}', values: '-259200000+0x40'}
+      - {series: 'actd_certificate_not_after_timestamp_seconds{job="x",instance="a",flag="--cert-file",index="1"}', values: '2678400+0x40'}
+      - {series: 'actd_certificate_not_before_timestamp_seconds{job="x",instance="a",flag="--trusted-ca-file",index="0"}', values: '-259200000+0x40'}
+      - {series: 'actd_certificate_not_after_timestamp_seconds{job="x",instance="a",flag="--trusted-ca-file",index="0"}', values: '2505600+0x40'}
+      - {series: 'actd_certificate_not_before_timestamp_seconds{job="x",instance="a",flag="--standby-cert",index="0"}', values: '-86400+0x40'}
+      - {series: 'actd_certificate_not_after_timestamp_seconds{job="x",instance="a",flag="--standby-cert",index="0"}', values: '1200+0x40'}
+      - {series: 'actd_certificate_not_before_timestamp_seconds{job="x",instance="a",flag="--client-crl-file",index="0"}', values: '-604800+0x40'}
+      - {series: 'actd_certificate_not_after_timestamp_seconds{job="x",instance="a",flag="--client-crl-file",index="0"}', values: '1200+0x40'}
+      - {series: 'actd_certificate_not_before_timestamp_seconds{job="x",instance="a",flag="--peer-crl-file",index="0"}', values: '-86400+0x40'}
+      - {series: 'actd_certificate_not_after_timestamp_seconds{job="x",instance="a",flag="--peer-crl-file",index="0"}', values: '518400+0x40'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="ActdCertificateExpiresSoon",job="x",instance="a",flag="--trusted-ca-file",index="0"}', value: 1}
+          - {labels: '{alertname="ActdCertificateExpiresSoon",job="x",instance="a",flag="--standby-cert",index="0"}', value: 1}
+          - {labels: '{alertname="ActdRevocationListOutdated",job="x",instance="a",flag="--client-crl-file",index="0"}', value: 1}
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="ActdCertificateExpiresSoon",job="x",instance="a",flag="--trusted-ca-file",index="0"}', value: 1}
+          - {labels: '{alertname="ActdCertificateExpired",job="x",instance="a",flag="--standby-cert",index="0"}', value: 1}
+          - {labels: '{alertname="ActdRevocationListOutdated",job="x",instance="a",flag="--client-crl-file",index="0"}', value: 1}
+  - name: one member drops audit lines for a while
+    interval: 1m
+    input_series:
+      - {series: 'actd_audit_dropped_total{job="x",instance="a"}', values: '0+0x5 7+0x30'}
+      - {series: 'actd_audit_dropped_total{job="x",instance="b"}', values: '0+0x35'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="ActdAuditLinesDropped",job="x",instance="a"}', value: 1}
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: []
+  - name: two members have the same finding, others pass or have their own alert, and a diagnosis stalls
+    interval: 1m
+    input_series:
+      - {series: 'actd_doctor_findings{job="x",instance="a",check="damaged-records",level="critical"}', values: '1+0x30'}
+      - {series: 'actd_doctor_findings{job="x",instance="b",check="damaged-records",level="critical"}', values: '1+0x30'}
+      - {series: 'actd_doctor_findings{job="x",instance="a",check="key-file",level="warning"}', values: '2+0x30'}
+      - {series: 'actd_doctor_findings{job="x",instance="a",check="slow-peer",level="warning"}', values: '1 1 1 stale'}
+      - {series: 'actd_doctor_findings{job="x",instance="a",check="certificate-expiry",level="critical"}', values: '1+0x30'}
+      - {series: 'actd_doctor_last_diagnosis_timestamp_seconds{job="x",instance="a"}', values: '0+60x30'}
+      - {series: 'actd_doctor_last_diagnosis_timestamp_seconds{job="x",instance="b"}', values: '0+0x30'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="ActdDoctorCritical",job="x",check="damaged-records"}', value: 1}
+          - {labels: '{alertname="ActdDoctorWarning",job="x",check="key-file"}', value: 1}
+          - {labels: '{alertname="ActdDoctorStalled",job="x",instance="b"}', value: 1}

@@ -6,17 +6,21 @@ import io.actd.protocol.peer.PeerProto.KeyFileError;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * Collects the certificates that a member depends on, and the files with keys, certificates or secrets that its next
@@ -99,6 +103,24 @@ public final class KeyFileReport {
         addCertificates(flag, List.copyOf(relevant));
     }
 
+    /**
+     * Adds the lists that say when the next one is due, as if they were valid until then. A list is left out if its
+     * issuer has one that lasts longer.
+     */
+    public void addRevocationLists(String flag, List<X509CRL> lists) {
+        var latest = new LinkedHashMap<X500Principal, X509CRL>();
+        var longer = BinaryOperator.maxBy(Comparator.comparing(X509CRL::getNextUpdate));
+        for (var list : lists) {
+            if (list.getNextUpdate() != null) latest.merge(list.getIssuerX500Principal(), list, longer);
+        }
+        latest.forEach((issuer, list) -> certificates.add(CertificateValidity.newBuilder()
+                .setFlag(flag)
+                .setSubject(issuer.toString())
+                .setNotBeforeMillis(list.getThisUpdate().getTime())
+                .setNotAfterMillis(list.getNextUpdate().getTime())
+                .build()));
+    }
+
     /** Checks the signature, because the successor of a CA often has the same name. */
     private static boolean hasIssued(X509Certificate ca, X509Certificate certificate) {
         if (!certificate.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) return false;
@@ -120,7 +142,7 @@ public final class KeyFileReport {
                 .filter(other -> BY_EXPIRY.compare(other, ca) > 0);
     }
 
-    /** Returns the certificates that were added, in that order. */
+    /** Returns the certificates and revocation lists that were added, in that order. */
     public List<CertificateValidity> certificates() {
         return List.copyOf(certificates);
     }

@@ -7,6 +7,7 @@ import io.actd.extensions.standby.StandbyExtension;
 import io.actd.extensions.timeline.Timeline;
 import io.actd.extensions.timetravel.UndoableDeletes;
 import io.actd.protocol.extension.ClusterStatusRequest;
+import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.requests.RpcMethod;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Serves ClusterStatus and StatusAuthenticate. It also serves Diagnose if the timeline comes before it in the list of
- * extensions.
+ * extensions. Metrics show the expiry of the certificates, and the findings.
  */
 public final class DoctorExtension implements Extension {
     @Override
@@ -35,10 +36,17 @@ public final class DoctorExtension implements Extension {
         setup.addMethod(RpcMethod.of(ExtensionGrpc.getClusterStatusMethod(), request -> status)
                 .at("/v3/actd/status"));
         setup.addMethod(RpcMethod.of(ExtensionGrpc.getStatusAuthenticateMethod(), StatusAuthenticate::new));
+        var certificates = new CertificateGauges(setup.metrics());
+        setup.onOpened(member -> Checkups.start(member, certificates));
+        setup.find(Timeline.class).ifPresent(timeline -> setUpDiagnosis(setup, status, timeline));
+    }
+
+    private static void setUpDiagnosis(MemberSetup setup, ClusterStatus status, Timeline timeline) {
         var undoable = setup.find(UndoableDeletes.class).orElse(null);
-        setup.find(Timeline.class)
-                .ifPresent(timeline -> setup.addMethod(RpcMethod.of(
-                        ExtensionGrpc.getDiagnoseMethod(),
-                        request -> new Diagnose(request, status, timeline, undoable))));
+        setup.addMethod(RpcMethod.of(
+                ExtensionGrpc.getDiagnoseMethod(), request -> new Diagnose(request, status, timeline, undoable)));
+        var diagnose = new Diagnose(DiagnoseRequest.getDefaultInstance(), status, timeline, undoable);
+        var findings = new FindingGauges(setup.metrics());
+        setup.onOpened(member -> Checkups.start(member, diagnose, findings));
     }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 
-/** The checks of one member's certificates, and of its files with keys and secrets. */
+/** The checks of one member's certificates and revocation lists, and of its files with keys and secrets. */
 record KeyFileChecks(Diagnosis cluster, MemberStatus member, Findings found) {
     private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
 
@@ -28,6 +28,10 @@ record KeyFileChecks(Diagnosis cluster, MemberStatus member, Findings found) {
         long left = end - cluster.unixMillis();
         if (left > Math.min(CERTIFICATE_NOTICE.toMillis(), (end - certificate.getNotBeforeMillis()) / 5)) return;
         var flag = certificate.getFlag();
+        if (flag.endsWith("-crl-file")) {
+            revocationList(certificate, left);
+            return;
+        }
         var subject = certificate.getSubject();
         var finding = found.add(
                         "certificate-expiry",
@@ -46,6 +50,19 @@ record KeyFileChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                         + (isAuthority ? " If no certificate depends on this CA, remove it from the file." : ""))
                 .addCommands("cp RENEWED_FILE "
                         + flag.replace("--", "").replace('-', '_').toUpperCase(Locale.ROOT));
+    }
+
+    /** Only warns, because the member goes on to use an outdated list. */
+    private void revocationList(CertificateValidity list, long leftMillis) {
+        found.add(
+                        "crl-expiry",
+                        "A revocation list of " + cluster.name(member)
+                                + (leftMillis > 0 ? " expires in " + duration(leftMillis) : " is outdated"))
+                .setEvidence("The list from " + list.getFlag() + " has its next update at "
+                        + Instant.ofEpochMilli(list.getNotAfterMillis()) + "."
+                        + (cluster.namesClients() ? " Its issuer is " + list.getSubject() + "." : ""))
+                .setAdvice("The member accepts certificates that were revoked after this list was issued."
+                        + " Replace the file with the CA's current list. The member loads it without a restart.");
     }
 
     private void keyFile(KeyFileError file) {

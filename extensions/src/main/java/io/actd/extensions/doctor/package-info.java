@@ -3,7 +3,7 @@
  *
  * <p>{@link io.actd.extensions.doctor.ClusterStatus} lists the members. {@link io.actd.extensions.doctor.Diagnose} adds
  * the reports from the timeline, and passes everything to a {@link io.actd.extensions.doctor.Diagnosis}, which runs the
- * checks without any I/O.
+ * checks without any I/O. {@code Checkups} repeats that for the metrics.
  */
 @NullMarked
 @UsesInternals({Login.class, SimpleTokens.class, StoreRepairer.class, TokenProvider.class, TransferReason.class})

@@ -34,6 +34,7 @@ class MonitoringIT {
                 "--voters=3",
                 "--peer-secret-file=" + secret,
                 "--metrics=extensive",
+                "--audit-log=stdout",
                 "--election-timeout=3000");
         var members = configs.stream().map(servers::launch).toList();
         members.forEach(ServerProcess::awaitReady);
@@ -79,8 +80,10 @@ class MonitoringIT {
                 .map(query -> query.matches("actd_(client|slowest)_.*") ? query + "[1h]" : query)
                 // Only a standby has these series, so StandbyIT checks them.
                 .filter(query -> !query.startsWith("actd_standby_"))
-                // This metric has no series until there is an alarm.
-                .map(query -> query.contains("server_alarms") ? query + " or vector(0)" : query)
+                // This cluster has no certificates, so DoctorMetricsTest checks them.
+                .filter(query -> !query.contains("actd_certificate_"))
+                // These metrics have no series until there is an alarm or a finding.
+                .map(query -> query.matches(".*(server_alarms|doctor_findings).*") ? query + " or vector(0)" : query)
                 .forEach(prometheus::await);
     }
 }

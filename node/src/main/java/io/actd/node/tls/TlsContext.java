@@ -295,6 +295,7 @@ public final class TlsContext {
                 caFlag,
                 now.trustedCa(),
                 Stream.concat(own.stream(), outgoing.stream()).toList());
+        report.addRevocationLists(crlFlag, now.revoked());
 
         settings.certificate().ifPresent(files -> {
             if (settings.selfSigned()) SelfSignedCertificate.check(prefix + "auto-tls", files, report);

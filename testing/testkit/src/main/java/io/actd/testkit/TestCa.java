@@ -38,6 +38,7 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A CA for tests. Writes its own certificate, and {@code NAME.crt} and {@code NAME.key} for each certificate that it
@@ -149,9 +150,15 @@ public final class TestCa {
 
     /** Writes a DER-encoded CRL that revokes one serial number; the first issued certificate has number 2. */
     public void revoke(String file, long serialNumber) {
+        revoke(file, serialNumber, Instant.now(), null);
+    }
+
+    /** Like {@link #revoke(String, long)}, for a list with these dates. It need not have a next update. */
+    public void revoke(String file, long serialNumber, Instant thisUpdate, @Nullable Instant nextUpdate) {
         try {
-            var builder =
-                    new JcaX509v2CRLBuilder(new javax.security.auth.x500.X500Principal(name.getEncoded()), new Date());
+            var issuer = new javax.security.auth.x500.X500Principal(name.getEncoded());
+            var builder = new JcaX509v2CRLBuilder(issuer, Date.from(thisUpdate));
+            if (nextUpdate != null) builder.setNextUpdate(Date.from(nextUpdate));
             builder.addCRLEntry(BigInteger.valueOf(serialNumber), new Date(), 0);
             Files.write(directory.resolve(file), builder.build(signer()).getEncoded());
         } catch (IOException | OperatorCreationException e) {
