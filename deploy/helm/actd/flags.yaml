@@ -22,8 +22,11 @@ cert-file: string
 cipher-suites: list
 client-cert-allowed-cn: list
 client-cert-allowed-hostname: list
+client-cert-allowed-uri: list
 client-cert-auth: bool
+client-cert-auth-http: bool
 client-cert-file: string
+client-cert-user: [cn, uri, uri-or-cn]
 client-crl-file: string
 client-key-file: string
 compact-hash-check-time: duration
@@ -137,6 +140,7 @@ nospace-exempt-prefixes: list
 peer-auto-tls: bool
 peer-cert-allowed-cn: list
 peer-cert-allowed-hostname: list
+peer-cert-allowed-uri: list
 peer-cert-file: string
 peer-client-cert-auth: bool
 peer-client-cert-file: string

@@ -1,5 +1,6 @@
 package io.actd.grpc;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -19,6 +20,33 @@ class OriginPolicyTest {
     private static final String AGENT = "User-Agent=Mozilla/5.0 (X11; Linux x86_64) Gecko/20100101 Firefox/140.0";
     private static final OriginPolicy POLICY =
             new OriginPolicy(Set.of("http://listed.example:8080"), Set.of("M1.example"));
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            curl                    | true  | POST | any.example:2379  | User-Agent=curl/8
+            socket library          | true  | GET  | any.example:2379  | Origin=http://any.example:2379 Sec-WebSocket-Key=k
+            own page                | true  | POST | m1.example:2379   | DIRECT Origin=https://m1.example:2379 Sec-Fetch-Site=same-origin
+            socket of own page      | true  | GET  | m1.example:2379   | DIRECT Origin=https://m1.example:2379 Sec-WebSocket-Key=k
+            address bar             | true  | GET  | m1.example:2379   | DIRECT Sec-Fetch-Site=none
+            listed origin           | false | POST | m1.example:2379   | DIRECT Origin=http://listed.example:8080 Sec-Fetch-Site=cross-site
+            another port            | false | POST | m1.example:2379   | DIRECT Origin=https://m1.example Sec-Fetch-Site=same-site
+            link                    | false | GET  | m1.example:2379   | DIRECT Sec-Fetch-Site=cross-site Sec-Fetch-Dest=document
+            browser extension       | false | POST | m1.example:2379   | DIRECT Origin=chrome-extension://a Sec-Fetch-Site=none
+            cross-site socket       | false | GET  | m1.example:2379   | Origin=https://page.example Sec-WebSocket-Key=k
+            page without TLS        | false | GET  | m1.example:2379   | DIRECT Origin=http://m1.example:2379 Sec-WebSocket-Key=k
+            sandboxed frame         | false | POST | m1.example:2379   | Origin=null
+            script in old browser   | false | GET  | m1.example:2379   | DIRECT
+            header of the console   | false | POST | m1.example:2379   | DIRECT Origin=https://page.example Actd-Same-Origin=1
+            rebinding with wildcard | false | POST | page.example:2379 | DIRECT Origin=https://page.example:2379 Sec-Fetch-Site=same-origin
+            """)
+    void clientCertificate_countsUnlessAForeignPageMayUseIt(
+            String description, boolean counts, String method, String host, String headers) {
+        var request = request(method, host, headers, true);
+        var anyOrigin = new OriginPolicy(Set.of(OriginPolicy.ANY), Set.of("m1.example"));
+
+        assertEquals(counts, POLICY.allowsAmbientCredentials(request));
+        assertEquals(counts, anyOrigin.allowsAmbientCredentials(request));
+    }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """

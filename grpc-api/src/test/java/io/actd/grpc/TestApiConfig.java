@@ -19,6 +19,7 @@ public final class TestApiConfig {
     public ConnectionLimits connections = new ConnectionLimits(
             ApiConfig.MAX_STREAMS, 0, new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(15)));
     public HttpAccess httpAccess = new HttpAccess(Set.of(), Set.of("*"), Set.of());
+    public ApiConfig.CertificateLogin certificateLogin = ApiConfig.CertificateLogin.AS_IN_ETCD;
     public boolean jsonGateway = true;
     public AuthConfig auth = AuthConfig.DEFAULTS;
     public ApiExtensions extensions = ApiExtensions.NONE;
@@ -33,6 +34,7 @@ public final class TestApiConfig {
                         serverVersion, electionTimeout, requests, /* learnerReads= */ false, auth, List.of()),
                 connections,
                 httpAccess,
+                certificateLogin,
                 jsonGateway,
                 extensions);
     }

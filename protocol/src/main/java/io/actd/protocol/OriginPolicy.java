@@ -73,6 +73,10 @@ public final class OriginPolicy {
         private String target() {
             return authority == null ? "" : authority.toLowerCase(Locale.ROOT);
         }
+
+        private String targetOrigin() {
+            return (tls ? "https://" : "http://") + target();
+        }
     }
 
     private final Set<String> origins;
@@ -103,6 +107,24 @@ public final class OriginPolicy {
                         + "Use the server's address, or add the origin of the page to a member's --cors.\n";
     }
 
+    /**
+     * Returns whether a request may use a credential that a browser sends unasked, such as a client certificate. That
+     * is so unless a foreign page may have caused it. Unlike {@link #refusal}, this makes no exception for the other
+     * origins, for links, or for a browser that does not tell.
+     */
+    public boolean allowsAmbientCredentials(Request request) {
+        var origin = request.header("Origin");
+        if (!isFromBrowser(request, origin)) return true;
+        // With a wildcard in the server's certificate, TLS alone does not rule out DNS rebinding.
+        if (!isKnownHost(request)) return false;
+        return switch (request.header("Sec-Fetch-Site")) {
+            case "same-origin" -> true;
+            case "none" -> origin.isEmpty() && request.method().equals("GET"); // the address bar, or a bookmark
+            case "" -> origin.equalsIgnoreCase(request.targetOrigin()); // as in the handshake of a WebSocket
+            default -> false;
+        };
+    }
+
     private static boolean isFromBrowser(Request request, String origin) {
         if (request.has("Sec-Fetch-Site")) return true;
         // Node's fetch sends a language too, but also the mode, which a browser never sends without the site.
@@ -127,7 +149,7 @@ public final class OriginPolicy {
         }
         if (!site.isEmpty()) return false;
         // Only a header of the page's own, or the proxy's word, helps behind a proxy that has replaced the host.
-        return origin.equalsIgnoreCase((request.tls() ? "https://" : "http://") + request.target())
+        return origin.equalsIgnoreCase(request.targetOrigin())
                 || request.has("Actd-Same-Origin")
                 || authorityOf(origin).equalsIgnoreCase(request.forwardedHost());
     }
@@ -136,8 +158,12 @@ public final class OriginPolicy {
     private boolean isOwnHost(Request request, String origin) {
         // The browser has verified a certificate for the name, here or at a proxy.
         if (request.tls() || (request.has("Sec-Fetch-Site") && !origin.startsWith("http:"))) return true;
+        return isKnownHost(request) || isFromReverseProxy(request);
+    }
+
+    private boolean isKnownHost(Request request) {
         var host = hostOf(request.target());
-        return hosts.contains(host) || FIXED_HOST.matcher(host).matches() || isFromReverseProxy(request);
+        return hosts.contains(host) || FIXED_HOST.matcher(host).matches();
     }
 
     /**

@@ -101,11 +101,9 @@ final class PlainRequest {
                 .map(value -> value.substring(scheme.length()).strip());
     }
 
-    /** Returns the metadata for a call on behalf of this request, without credentials. */
+    /** Returns the metadata for a call on behalf of this request, without a token. */
     Metadata metadata() {
         var metadata = new Metadata();
-        // As on the JSON gateway, a certificate names no user. It may be a proxy's, or a browser may send it unasked.
-        metadata.add("grpcgateway-accept", "");
         header("traceparent").ifPresent(value -> metadata.add("traceparent", value));
         return metadata;
     }

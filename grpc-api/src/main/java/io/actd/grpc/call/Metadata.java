@@ -1,6 +1,6 @@
 package io.actd.grpc.call;
 
-import io.actd.grpc.auth.CommonName;
+import io.actd.grpc.auth.CertificateUser;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestId;
 import io.actd.requests.Caller;
@@ -8,9 +8,8 @@ import io.actd.requests.ClientType;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the metadata of a request, header by header. The first value of a name wins. Not thread-safe. */
@@ -23,6 +22,9 @@ public final class Metadata {
             'm', TimeUnit.MILLISECONDS,
             'u', TimeUnit.MICROSECONDS,
             'n', TimeUnit.NANOSECONDS);
+
+    /** The attribute of an HTTP request whose client certificate may identify its user. */
+    public static final AttributeKey<SSLSession> LOGIN_SESSION = AttributeKey.create("login-session", SSLSession.class);
 
     private static final String BEARER = "Bearer ";
 
@@ -92,10 +94,10 @@ public final class Metadata {
         return token != null ? token : authorization;
     }
 
-    /** Returns the caller that sent this metadata with the request. */
+    /** Returns the caller that sent this metadata with the request. A certificate needs {@link #LOGIN_SESSION}. */
     public Caller caller(HttpRequest request) {
-        var tls = request.getAttribute(AttributeKeys.sslSession).map(SslSessionInfo::getSession);
-        return caller(Exchanges.origin(request), tls.orElse(null));
+        return caller(
+                Exchanges.origin(request), request.getAttribute(LOGIN_SESSION).orElse(null));
     }
 
     /**
@@ -112,7 +114,7 @@ public final class Metadata {
         }
         return new Caller(
                 origin,
-                new Caller.Credentials.Presented(credential, () -> tls == null ? null : CommonName.of(tls)),
+                new Caller.Credentials.Presented(credential, () -> tls == null ? null : CertificateUser.of(tls)),
                 json ? ClientType.JSON : ClientType.ofGrpc(userAgent, version != null),
                 "true".equals(leader),
                 version,

@@ -66,7 +66,7 @@ public final class Channels {
                 .userAgent("actdctl")
                 .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(Integer.MAX_VALUE);
-        if (usesTls(endpoint)) builder.sslContext(tls.context());
+        if (usesTls(endpoint)) builder.sslContext(RereadingSslContext.of(tls));
         else builder.usePlaintext();
         var channel = builder.build();
         try {

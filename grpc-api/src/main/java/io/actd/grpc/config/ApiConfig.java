@@ -1,6 +1,7 @@
 package io.actd.grpc.config;
 
 import com.google.common.collect.Sets;
+import io.actd.grpc.auth.CertificateUser;
 import io.actd.protocol.OriginPolicy;
 import io.actd.requests.RequestSettings;
 import java.time.Duration;
@@ -15,6 +16,7 @@ public record ApiConfig(
         RequestSettings requests,
         ConnectionLimits connections,
         HttpAccess httpAccess,
+        CertificateLogin certificateLogin,
         boolean jsonGateway,
         ApiExtensions extensions) {
     /** The maximum number of concurrent calls on one connection. */
@@ -41,6 +43,16 @@ public record ApiConfig(
      * @param timeout the connection is closed if a ping is not acknowledged within this time; zero to use the interval
      */
     public record KeepAlive(Duration interval, Duration timeout) {}
+
+    /**
+     * How a client's certificate identifies its user.
+     *
+     * @param overHttp whether it also does so on the JSON gateway and for the handlers of extensions
+     */
+    public record CertificateLogin(CertificateUser user, boolean overHttp) {
+        /** By the common name, and only in gRPC. */
+        public static final CertificateLogin AS_IN_ETCD = new CertificateLogin(CertificateUser.CN, false);
+    }
 
     /**
      * Access to the HTTP endpoints.

@@ -45,8 +45,6 @@ record JsonHeaders(Caller caller, boolean trailers) {
                 addTimeout(header.value(), metadata);
             }
         }
-        // The certificate may be a proxy's, and must not turn all clients behind it into one user.
-        metadata.add("grpcgateway-accept", "");
         // A browser knows no other member, and should show the error.
         if (request.getHeader("origin").isEmpty()) metadata.setJson();
         return new JsonHeaders(metadata.caller(request), trailers);

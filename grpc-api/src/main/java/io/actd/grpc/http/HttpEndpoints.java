@@ -1,7 +1,7 @@
 package io.actd.grpc.http;
 
 import com.google.common.base.Suppliers;
-import io.actd.grpc.auth.CommonName;
+import io.actd.grpc.auth.ClientCertificate;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
@@ -36,6 +36,7 @@ public final class HttpEndpoints {
     private final RequestProcessor processor;
     private final AccessRules access;
     private final PageGuard pages;
+    private final CertificateGuard certificates;
     private final @Nullable Gateway gateway;
     private final List<HttpHandler> handlers;
     private final Map<String, Endpoint> endpoints = new HashMap<>();
@@ -61,6 +62,7 @@ public final class HttpEndpoints {
         this.access = new AccessRules(
                 config.httpAccess().corsOrigins(), config.httpAccess().hostWhitelist());
         this.pages = new PageGuard(config.httpAccess().originPolicy());
+        this.certificates = new CertificateGuard(config.certificateLogin().overHttp(), pages);
         endpoints.putAll(new HealthEndpoints(processor, metrics, serving).byPath());
         endpoints.put("/metrics", new MetricsEndpoint(metrics, processor)::get);
         endpoints.put("/version", Endpoint.page(this::version));
@@ -110,6 +112,7 @@ public final class HttpEndpoints {
      */
     private boolean usesCommonNameOnGateway(HttpRequest request) {
         if (gateway == null
+                || certificates.overHttp()
                 || !processor.settings().auth().clientCertAuth()
                 || !processor.info().authEnabled()) {
             return false;
@@ -120,14 +123,14 @@ public final class HttpEndpoints {
                         : RequestTarget.of(request).path().startsWith("/v3/"))
                 && request.getAttribute(AttributeKeys.sslSession)
                         .map(SslSessionInfo::getSession)
-                        .map(CommonName::of)
-                        .filter(name -> !name.isEmpty())
+                        .map(ClientCertificate::of)
+                        .filter(certificate -> !certificate.commonName().isEmpty())
                         .isPresent();
     }
 
     private CompletionStage<HttpResponse> respond(HttpRequest request) {
         var handler = handlerOf(request, RequestTarget.raw(request));
-        if (handler != null) return handler.handle(request);
+        if (handler != null) return handler.handle(certificates.forApi(request));
         var target = RequestTarget.of(request);
         var redirectLocation = target.redirectLocation(gateway != null);
         boolean withLink =
@@ -136,12 +139,14 @@ public final class HttpEndpoints {
         if (redirectLocation != null && handlerOf(request, redirectLocation) == null) {
             return completed(request, HttpResponses.redirect(redirectLocation, withLink));
         }
-        if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
+        if (gateway != null && target.path().startsWith("/v3/")) {
+            return gateway.handle(certificates.forApi(request), target.path());
+        }
         var endpoint = endpoints.get(target.path());
         if (endpoint == null) return completed(request, HttpResponses.notFound());
         request.discardEntityBytes(processor.system());
         try {
-            return endpoint.serve(request.withEntity(HttpEntities.EMPTY));
+            return endpoint.serve(certificates.forEndpoint(request.withEntity(HttpEntities.EMPTY)));
         } catch (IllegalUriException e) {
             return CompletableFuture.completedFuture(HttpResponses.plainText(400, "actd: malformed query\n"));
         }

@@ -170,7 +170,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         var last = sender;
         boolean privileged = priority.isPrivileged();
         if (last != null && last.privileged == privileged && Objects.equals(last.token, token)) return last;
-        var who = port.classifier.client(template, token);
+        var who = port.classifier.client(Exchanges.origin(template), tls, token);
         var found = new Sender(token, privileged, who, addressMemory.forClient(who, privileged));
         // An unknown token may be of any length, and may become valid.
         if (token == null || (who.kind() == Client.Kind.USER && token.length() <= MAX_CACHED_TOKEN_CHARS)) {
@@ -185,7 +185,7 @@ final class ClientConnection extends ChannelDuplexHandler {
         if (moving || !(type == ClientType.GRPC_JAVA || (type == ClientType.ETCD_GO && old))) return;
         moving = true;
         if (type == ClientType.GRPC_JAVA) port.endpoint.gate().rejectReconnection(host);
-        channel.pipeline().fireUserEventTriggered(ClientPort.Event.SHUTDOWN);
+        ClientPort.askToReconnect(channel);
     }
 
     void addAwaitingTurn(int change) {
@@ -220,6 +220,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     void onHandshake(SSLSession session) {
+        port.certificateUser.assignTo(session);
         tls = session;
         template = template.addAttribute(AttributeKeys.sslSession, SslSessionInfo.create(session));
     }

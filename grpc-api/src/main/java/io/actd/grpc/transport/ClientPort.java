@@ -3,6 +3,7 @@ package io.actd.grpc.transport;
 import com.google.common.util.concurrent.RateLimiter;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.transport.EventLoops;
+import io.actd.grpc.auth.CertificateUser;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.persistence.environment.Clock;
@@ -96,6 +97,7 @@ public final class ClientPort {
     final Function<HttpRequest, CompletionStage<HttpResponse>> httpHandler;
     final @Nullable GrpcHandler grpcHandler;
     final PortSettings settings;
+    final CertificateUser certificateUser;
     final ClientMemory memory;
     final MemoryBudgets.Pool connectionMemory;
     final LimitReporter limits;
@@ -142,6 +144,7 @@ public final class ClientPort {
         this.connectionMemory = memory.total(MemoryBudgets.Budget.CONNECTIONS);
         var systemConfig = system.settings().config();
         this.settings = new PortSettings(systemConfig, config.connections(), connectionMemory.limitBytes());
+        this.certificateUser = config.certificateLogin().user();
         this.classifier = handlers.classifier;
         this.decoder = system.dispatchers().lookup(MemberApi.CLIENT_DISPATCHER);
         this.handshakes = new FairPool(THREADS, system.dispatchers().lookup(TLS_DISPATCHER), Clock.system());
@@ -163,6 +166,14 @@ public final class ClientPort {
         }
         this.address = listener.localAddress();
         system.classicSystem().registerOnTermination((Runnable) () -> close().join());
+    }
+
+    /**
+     * Asks the client of a connection to make its further calls on a new one. The connection closes after its last
+     * response. Has no effect on a connection that no client port has accepted.
+     */
+    public static void askToReconnect(Channel connection) {
+        connection.pipeline().fireUserEventTriggered(Event.SHUTDOWN);
     }
 
     private Channel bind() throws IOException {

@@ -4,6 +4,7 @@ import io.actd.actors.api.Problem;
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.requests.Caller;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Client;
@@ -15,7 +16,7 @@ import io.actd.statemachine.operation.Operation.Priority;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** Tells from the head of a request how to queue it, and whose memory it uses. Thread-safe. */
@@ -93,12 +94,12 @@ public final class RequestClassifier {
     /**
      * Returns whose share a request with this token uses.
      *
-     * @param connection has the attributes of the connection
+     * @param tls null without TLS
      */
-    Client client(HttpRequest connection, @Nullable String token) {
+    Client client(Caller.Origin connection, @Nullable SSLSession tls, @Nullable String token) {
         var metadata = new Metadata();
         if (token != null) metadata.add("token", token);
-        var caller = metadata.caller(connection);
+        var caller = metadata.caller(connection, tls);
         return processor == null ? Client.at(caller.origin().address()) : processor.client(caller);
     }
 

@@ -47,6 +47,7 @@ public final class ConfigValidator {
         validator.checkTlsVersions();
         validator.checkCertificates();
         validator.checkTlsFiles();
+        new SecurityFlags(settings).checkIdentities();
         JwtSettings.parse(settings.text("auth-token"));
         validator.checkExtensions();
         validator.checkHttpUrls();

@@ -149,6 +149,7 @@ record NodeConfigReader(FlagValues flags) {
                                 flags.duration("grpc-keepalive-interval"), flags.duration("grpc-keepalive-timeout"))),
                 new ApiConfig.HttpAccess(
                         Set.copyOf(flags.list("cors")), Set.copyOf(flags.list("host-whitelist")), urls.hosts()),
+                new SecurityFlags(flags).certificateLogin(),
                 /* jsonGateway= */ flags.bool("enable-grpc-gateway"),
                 extensions);
     }

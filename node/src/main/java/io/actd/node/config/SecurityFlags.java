@@ -2,7 +2,10 @@ package io.actd.node.config;
 
 import io.actd.extensions.api.ConfigException;
 import io.actd.extensions.api.KeyFileReport;
+import io.actd.grpc.auth.CertificateUser;
+import io.actd.grpc.config.ApiConfig;
 import io.actd.node.flag.FlagValues;
+import io.actd.node.tls.AllowedUris;
 import io.actd.node.tls.CipherSuites;
 import io.actd.node.tls.TlsSettings;
 import io.actd.node.tls.TokenKeys;
@@ -41,6 +44,34 @@ public record SecurityFlags(FlagValues settings) {
                 tokens(), settings.bool("client-cert-auth"), cost < 4 || cost > 31 ? DEFAULT_BCRYPT_COST : (int) cost);
     }
 
+    /** Returns how a client's certificate identifies its user. */
+    public ApiConfig.CertificateLogin certificateLogin() {
+        var user = settings.text("client-cert-user").toUpperCase(Locale.ROOT).replace('-', '_');
+        return new ApiConfig.CertificateLogin(CertificateUser.valueOf(user), settings.bool("client-cert-auth-http"));
+    }
+
+    /** Rejects the flags for identities in certificates if they are malformed, or would have no effect. */
+    void checkIdentities() throws ConfigException {
+        checkAllowedUris("client-cert-allowed-uri", "trusted-ca-file");
+        checkAllowedUris("peer-cert-allowed-uri", "peer-trusted-ca-file");
+        if (settings.bool("client-cert-auth") && path("trusted-ca-file").isPresent()) return;
+        var login = certificateLogin();
+        var needs = " requires --client-cert-auth and --trusted-ca-file";
+        if (login.overHttp()) throw new ConfigException("--client-cert-auth-http" + needs);
+        if (login.user() != CertificateUser.CN) throw new ConfigException("--client-cert-user" + needs);
+    }
+
+    private void checkAllowedUris(String flag, String caFlag) throws ConfigException {
+        try {
+            var allowed = new AllowedUris(settings.list(flag));
+            if (!allowed.isEmpty() && path(caFlag).isEmpty()) {
+                throw new ConfigException("--" + flag + " requires --" + caFlag);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("--" + flag + ": " + e.getMessage());
+        }
+    }
+
     /** Reads the key files of JWTs as {@link #auth} does, and reports a failure. */
     public void checkKeyFiles(KeyFileReport report) {
         try {
@@ -71,7 +102,8 @@ public record SecurityFlags(FlagValues settings) {
                 settings.bool(prefix + "client-cert-auth"),
                 path(side + "crl-file"),
                 settings.list(side + "cert-allowed-cn"),
-                settings.list(side + "cert-allowed-hostname"));
+                settings.list(side + "cert-allowed-hostname"),
+                new AllowedUris(settings.list(side + "cert-allowed-uri")));
         return new TlsSettings(
                 certificate, outgoing, trust, settings.bool(prefix + "auto-tls") && certificate.isEmpty(), protocol());
     }

@@ -27,7 +27,7 @@ import scala.Option;
 /**
  * TLS between members. If client certificates are required, one that names hosts must name the address that the
  * connection comes from, as in etcd (spec OP-113), or the host of a member, which also works through a proxy or NAT.
- * Thread-safe.
+ * An allowed URI name takes the place of these hosts. Thread-safe.
  */
 public final class PeerTls implements TlsProvider {
     private final Callable<TlsContext> opener;
@@ -94,6 +94,7 @@ public final class PeerTls implements TlsProvider {
     public void verifyClient(SSLSession session, SocketAddress remote) throws SSLException {
         if (!context().requiresClientCertificates() || !(remote instanceof InetSocketAddress source)) return;
         var certificate = certificate(session);
+        if (context().allowsUriOf(certificate)) return;
         var names = CertificateNames.of(certificate);
         var hosts = memberHosts.get();
         var address = source.getAddress();

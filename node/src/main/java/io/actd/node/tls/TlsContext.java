@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -73,8 +74,7 @@ public final class TlsContext {
 
     private final TlsSettings settings;
     private final List<Path> watched;
-    private final RevocationCheck revocation =
-            new RevocationCheck(() -> current().trust());
+    private final RevocationCheck revocation;
     private volatile Loaded loaded;
 
     /** Written after {@link #loaded}. Empty while a file is invalid, so that it is reloaded later. */
@@ -89,7 +89,13 @@ public final class TlsContext {
      * @throws TlsException if a file is missing, malformed or expired, or a key does not match its certificate
      */
     public TlsContext(TlsSettings settings) throws TlsException {
+        this(settings, RevocationCheck.newExecutor());
+    }
+
+    /** @param checks runs the checks of established connections, which read files */
+    TlsContext(TlsSettings settings, Executor checks) throws TlsException {
         this.settings = settings;
+        this.revocation = new RevocationCheck(() -> current().trust(), checks);
         this.watched = Stream.concat(
                         Stream.of(settings.certificate(), settings.outgoing())
                                 .flatMap(Optional::stream)
@@ -321,12 +327,22 @@ public final class TlsContext {
     public SslContext clientPort(ApplicationProtocolConfig alpn) {
         var material = current();
         var context = material.clientPorts().computeIfAbsent(alpn, absent -> nettyContext(material, alpn));
-        return material.revoked().isEmpty() ? context : revocation.watching(context);
+        return canLoseTrust() ? revocation.watching(context, material.trust()) : context;
     }
 
-    /** Closes the connection of this handler within seconds of the revocation of the other side's certificate. */
+    /** Closes a connection within seconds if the other side's certificate is revoked, or its CA is removed. */
     void closeWhenRevoked(SslHandler handler) {
-        if (settings.trust().crl().isPresent()) revocation.watch(handler);
+        if (canLoseTrust()) revocation.watch(handler, null);
+    }
+
+    private boolean canLoseTrust() {
+        return settings.trust().crl().isPresent()
+                || settings.trust().trustedCa().isPresent();
+    }
+
+    /** Returns whether the URI name of a certificate is among those that are explicitly allowed. */
+    boolean allowsUriOf(X509Certificate certificate) {
+        return settings.trust().allowedUris().matches(certificate);
     }
 
     /** Returns the engine for an incoming connection. */

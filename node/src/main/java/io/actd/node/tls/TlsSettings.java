@@ -25,13 +25,25 @@ public record TlsSettings(
      * @param crl the revocation list, DER (spec OP-115)
      * @param allowedCommonNames empty for any (spec OP-114)
      * @param allowedHostnames empty for any (spec OP-114)
+     * @param allowedUris empty for any. A certificate needs a name from only one of the three lists
      */
     public record Trust(
             Optional<Path> trustedCa,
             boolean requireClientCert,
             Optional<Path> crl,
             List<String> allowedCommonNames,
-            List<String> allowedHostnames) {}
+            List<String> allowedHostnames,
+            AllowedUris allowedUris) {
+        /** Creates the settings that etcd has, which know no URI names. */
+        public Trust(
+                Optional<Path> trustedCa,
+                boolean requireClientCert,
+                Optional<Path> crl,
+                List<String> allowedCommonNames,
+                List<String> allowedHostnames) {
+            this(trustedCa, requireClientCert, crl, allowedCommonNames, allowedHostnames, AllowedUris.NONE);
+        }
+    }
 
     /** Two PEM files: a certificate with its chain, and its private key. */
     public record KeyFiles(Path certificate, Path key) {}

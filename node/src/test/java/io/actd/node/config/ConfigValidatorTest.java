@@ -58,6 +58,19 @@ class ConfigValidatorTest {
         assertEquals("wait", settings("--audit-log=audit.json").text("audit-log-overflow"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --client-cert-user=uri --trusted-ca-file=ca    | --client-cert-user requires --client-cert-auth and
+            --client-cert-auth-http --client-cert-auth     | --client-cert-auth-http requires --client-cert-auth and
+            --client-cert-allowed-uri=spiffe://a/b         | --client-cert-allowed-uri requires --trusted-ca-file
+            --peer-cert-allowed-uri=spiffe://a/b           | --peer-cert-allowed-uri requires --peer-trusted-ca-file
+            --peer-cert-allowed-uri=example.org/actd       | --peer-cert-allowed-uri: "example.org/actd" is neither
+            """)
+    void identityFlagThatCannotWork_isRejected(String flags, String error) {
+        var refused = assertThrows(ConfigException.class, () -> ConfigValidator.check(settings(flags)));
+        assertTrue(refused.getMessage().startsWith(error), refused.getMessage());
+    }
+
     private static void withClientCertAuth(String urls) throws Exception {
         ConfigValidator.check(settings("--client-cert-auth --cert-file=c --key-file=k --trusted-ca-file=ca"
                 + " --advertise-client-urls=http://a:1 --listen-client-urls=" + urls));

@@ -17,7 +17,7 @@ import io.actd.protocol.TlsException;
 import io.actd.protocol.x509.CaTrustManager;
 import io.actd.testkit.TestCa;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.OpenSslContext;
+import io.netty.handler.ssl.OpenSslEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,7 +222,7 @@ class TlsContextTest {
         ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true, "127.0.0.1");
         var client = new TlsContext(settings("client"));
         var server = new TlsContext(settings("kind"));
-        assertEquals(openSsl, server.clientPort(ListenEndpoint.ALPN) instanceof OpenSslContext);
+        assertEquals(openSsl, clientPort(server) instanceof OpenSslEngine);
         for (int i = 0; i < 2; i++) { // the second one may resume the session
             var engine = clientPort(server);
             handshake(client.client("127.0.0.1", 1), engine);
@@ -249,8 +249,7 @@ class TlsContextTest {
     void noClientCertificates_usesOpenSslUnlessTheJdkIsChosen(TlsSettings.Provider provider, boolean openSsl)
             throws Exception {
         var anybody = new TlsSettings.Trust(Optional.empty(), false, Optional.empty(), List.of(), List.of());
-        assertEquals(
-                openSsl, open(anybody, "TLSv1.3", provider).clientPort(ListenEndpoint.ALPN) instanceof OpenSslContext);
+        assertEquals(openSsl, clientPort(open(anybody, "TLSv1.3", provider)) instanceof OpenSslEngine);
     }
 
     private TlsContext open(TlsSettings.Trust trust, String version, TlsSettings.Provider provider)
@@ -278,7 +277,7 @@ class TlsContextTest {
         Files.move(elsewhere.resolve("ca.crt"), directory.resolve("namesake.crt"));
         write("leaf.crt", pem(content.split(" ")));
         var context = new TlsContext(settings("leaf"));
-        assertEquals(bits == 256, context.clientPort(ListenEndpoint.ALPN) instanceof OpenSslContext);
+        assertEquals(bits == 256, clientPort(context) instanceof OpenSslEngine);
         handshake(context.client("127.0.0.1", 1), context.server());
         handshake(context.client("127.0.0.1", 1), clientPort(context));
     }

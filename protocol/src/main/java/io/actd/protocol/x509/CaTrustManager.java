@@ -5,6 +5,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
@@ -99,15 +100,36 @@ public class CaTrustManager extends X509ExtendedTrustManager {
         throw new CertificateException("the host cannot be verified without a connection");
     }
 
-    private void verifyServer(X509Certificate[] chain, String keyType) throws CertificateException {
+    /**
+     * Verifies a server's chain, but not its host.
+     *
+     * @throws CertificateException if it has no valid chain to a trusted certificate
+     */
+    protected final void verifyServer(X509Certificate[] chain, String keyType) throws CertificateException {
         verify(chain, ChainValidator.Purpose.SERVER);
         if (jvm != null) jvm.checkServerTrusted(chain, keyType);
     }
 
     private void verify(X509Certificate[] presented, ChainValidator.Purpose purpose) throws CertificateException {
         if (presented.length == 0) throw new CertificateException("x509: no certificate was presented");
-        for (var certificate : new ChainSearch(pool, List.of(presented), purpose).find()) {
+        for (var certificate : new ChainSearch(pool, List.of(presented), purpose, Instant.now()).find()) {
             firstExpiryMillis.accumulateAndGet(certificate.getNotAfter().getTime(), Math::min);
+        }
+    }
+
+    /**
+     * Returns whether a chain leads to a trusted certificate, and is valid at a time.
+     *
+     * @param presented the leaf, and then other certificates in any order
+     * @param ofServer whether a server has presented it, and not a client
+     */
+    protected final boolean isTrustedAt(Instant time, X509Certificate[] presented, boolean ofServer) {
+        var purpose = ofServer ? ChainValidator.Purpose.SERVER : ChainValidator.Purpose.CLIENT;
+        try {
+            new ChainSearch(pool, List.of(presented), purpose, time).find();
+            return true;
+        } catch (CertificateException e) {
+            return false;
         }
     }
 

@@ -6,6 +6,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -13,28 +14,40 @@ import java.util.stream.Stream;
  *
  * @param dns DNS names in lower case; may begin with {@code *.}
  * @param addresses IP addresses in canonical form
+ * @param uris URIs as they are written, such as a SPIFFE ID
  */
-public record CertificateNames(List<String> dns, List<String> addresses) {
+public record CertificateNames(List<String> dns, List<String> addresses, List<String> uris) {
     static final String OID = "2.5.29.17";
 
     private static final int DNS = 2;
+    private static final int URI = 6;
     private static final int IP = 7;
 
     /** Reads the names. The common name is not one of them. */
     public static CertificateNames of(X509Certificate certificate) {
         var dns = new ArrayList<String>();
         var addresses = new ArrayList<String>();
+        var uris = new ArrayList<String>();
         try {
             var names = certificate.getSubjectAlternativeNames();
             for (var name : names == null ? List.<List<?>>of() : names) {
                 var text = String.valueOf(name.get(1)).toLowerCase(Locale.ROOT);
                 if (name.get(0).equals(DNS)) dns.add(text);
+                else if (name.get(0).equals(URI)) uris.add(String.valueOf(name.get(1)));
                 else if (name.get(0).equals(IP) && InetAddresses.isInetAddress(text)) addresses.add(canonical(text));
             }
         } catch (CertificateParsingException e) {
-            return new CertificateNames(List.of(), List.of()); // unreadable names count as no names
+            return new CertificateNames(List.of(), List.of(), List.of()); // unreadable names count as no names
         }
-        return new CertificateNames(dns, addresses);
+        return new CertificateNames(dns, addresses, uris);
+    }
+
+    /**
+     * Returns the URI that identifies the holder. A certificate with several has no such identity (X509-SVID §2), and
+     * neither has one without any.
+     */
+    public Optional<String> onlyUri() {
+        return uris.size() == 1 ? Optional.of(uris.get(0)) : Optional.empty();
     }
 
     /** Returns whether the certificate names no host. */

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ final class ChainSearch {
     private final List<X509Certificate> presented;
     private final Pool intermediates;
     private final ChainValidator.Purpose purpose;
+    private final Instant time;
 
     /** The leaf, its issuer, and so on. */
     private final List<X509Certificate> chain = new ArrayList<>();
@@ -51,12 +53,16 @@ final class ChainSearch {
     /** Why the first chain whose signatures match was refused. */
     private @Nullable CertificateException refusal;
 
-    /** @param presented the leaf, and then other certificates in any order */
-    ChainSearch(Pool trusted, List<X509Certificate> presented, ChainValidator.Purpose purpose) {
+    /**
+     * @param presented the leaf, and then other certificates in any order
+     * @param time when the chain must be valid
+     */
+    ChainSearch(Pool trusted, List<X509Certificate> presented, ChainValidator.Purpose purpose, Instant time) {
         this.trusted = trusted;
         this.presented = presented;
         this.intermediates = new Pool(presented.subList(1, presented.size()));
         this.purpose = purpose;
+        this.time = time;
     }
 
     /**
@@ -117,7 +123,7 @@ final class ChainSearch {
 
     private boolean isValid() {
         try {
-            ChainValidator.validate(chain, purpose);
+            ChainValidator.validate(chain, purpose, time);
             return true;
         } catch (CertificateException e) {
             return refuse(e);

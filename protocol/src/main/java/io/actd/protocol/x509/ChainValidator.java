@@ -11,6 +11,7 @@ import java.security.cert.PKIXCertPathChecker;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
@@ -59,21 +60,21 @@ final class ChainValidator {
     private ChainValidator() {}
 
     /**
-     * Validates a chain at the current time.
+     * Validates a chain as of a time.
      *
      * @param chain the leaf, its issuer, and so on up to the trusted certificate
      * @throws CertificateException if it is invalid; the message names the certificate at fault
      */
-    static void validate(List<X509Certificate> chain, Purpose purpose) throws CertificateException {
+    static void validate(List<X509Certificate> chain, Purpose purpose, Instant time) throws CertificateException {
         for (int i = 0; i < chain.size(); i++) {
             var certificate = chain.get(i);
-            checkDates(certificate);
+            checkDates(certificate, time);
             checkForm(certificate);
             checkPurpose(certificate, purpose);
             if (i > 0) checkIssuer(certificate, i - 1, i == chain.size() - 1);
             if (hasNameConstraints(certificate)) NameConstraints.check(certificate, chain.subList(0, i));
         }
-        validateInParts(chain);
+        validateInParts(chain, time);
     }
 
     static CertificateException invalid(X509Certificate certificate, String fault) {
@@ -86,13 +87,12 @@ final class ChainValidator {
         return text.replaceAll("\\p{Cc}", "?");
     }
 
-    private static void checkDates(X509Certificate certificate) throws CertificateException {
-        var now = new Date();
-        if (now.after(certificate.getNotAfter())) {
+    private static void checkDates(X509Certificate certificate, Instant time) throws CertificateException {
+        if (time.isAfter(certificate.getNotAfter().toInstant())) {
             throw new CertificateExpiredException(describe(
                     certificate, "has expired at " + certificate.getNotAfter().toInstant()));
         }
-        if (now.before(certificate.getNotBefore())) {
+        if (time.isBefore(certificate.getNotBefore().toInstant())) {
             throw new CertificateNotYetValidException(describe(
                     certificate,
                     "is not valid before " + certificate.getNotBefore().toInstant()));
@@ -139,23 +139,25 @@ final class ChainValidator {
      * that has some is the leaf of one part of the chain, and the trust anchor of the next. A chain with policy
      * constraints stays whole, since those span it.
      */
-    private static void validateInParts(List<X509Certificate> chain) throws CertificateException {
+    private static void validateInParts(List<X509Certificate> chain, Instant time) throws CertificateException {
         int root = chain.size() - 1;
         boolean whole =
                 chain.subList(0, root).stream().anyMatch(each -> each.getExtensionValue(POLICY_CONSTRAINTS) != null);
         int start = 0;
         for (int end = 1; end <= root; end++) {
             if (end < root && (whole || !hasNameConstraints(chain.get(end)))) continue;
-            validatePath(chain.subList(start, end), chain.get(end));
+            validatePath(chain.subList(start, end), chain.get(end), time);
             start = end;
         }
     }
 
     /** The JDK remembers the last key that a certificate was verified with, so no signature is computed twice. */
-    private static void validatePath(List<X509Certificate> path, X509Certificate anchor) throws CertificateException {
+    private static void validatePath(List<X509Certificate> path, X509Certificate anchor, Instant time)
+            throws CertificateException {
         try {
             var parameters = new PKIXParameters(
                     Set.of(new TrustAnchor(anchor.getSubjectX500Principal(), anchor.getPublicKey(), null)));
+            parameters.setDate(Date.from(time));
             parameters.setRevocationEnabled(false);
             parameters.setPolicyQualifiersRejected(false);
             parameters.addCertPathChecker(new KnownExtensions());

@@ -22,6 +22,7 @@ import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.misc.MiscObjectIdentifiers;
 import org.bouncycastle.asn1.misc.NetscapeCertType;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -121,11 +122,32 @@ public final class TestCa {
      *
      * @param validity the time from now until it expires; negative for an expired certificate
      * @param pkcs8 whether the private key is written as PKCS#8, rather than as SEC1 or PKCS#1
-     * @param hosts the DNS names and IP addresses of the certificate
+     * @param hosts the DNS names, IP addresses and URIs of the certificate
      */
     public void issue(
             String file, String commonName, Duration validity, KeyPair keyPair, boolean pkcs8, String... hosts) {
-        write(file + ".crt", certificate(new X500Name("CN=" + commonName), keyPair, validity, List.of(hosts), false));
+        issue(file, new X500Name("CN=" + commonName), validity, keyPair, pkcs8, List.of(hosts));
+    }
+
+    /**
+     * Issues a certificate as the X509-SVID specification describes it: with an empty subject, critical alternative
+     * names, and the key usages of both a client and a server.
+     *
+     * @param names a SPIFFE ID, and any other URIs, DNS names and IP addresses
+     */
+    public void issueSvid(String file, Duration validity, String... names) {
+        var before = extensions;
+        withExtensions(
+                extension(Extension.basicConstraints, true, new BasicConstraints(false)),
+                keyUsage(KeyUsage.digitalSignature),
+                extendedKeyUsage(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth));
+        issue(file, new X500Name(new RDN[0]), validity, keys("EC", 256), true, List.of(names));
+        extensions = before;
+    }
+
+    private void issue(
+            String file, X500Name subject, Duration validity, KeyPair keyPair, boolean pkcs8, List<String> names) {
+        write(file + ".crt", certificate(subject, keyPair, validity, names, false));
         try {
             write(
                     file + ".key",
@@ -201,7 +223,8 @@ public final class TestCa {
             for (var extension : extensions) builder.addExtension(extension);
             if (!hosts.isEmpty()) {
                 var names = hosts.stream().map(TestCa::name).toArray(GeneralName[]::new);
-                builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+                boolean critical = subject.getRDNs().length == 0; // RFC 5280 §4.2.1.6
+                builder.addExtension(Extension.subjectAlternativeName, critical, new GeneralNames(names));
             }
             return builder.build(signer());
         } catch (IOException | OperatorCreationException e) {
@@ -210,6 +233,7 @@ public final class TestCa {
     }
 
     private static GeneralName name(String host) {
+        if (host.contains("://")) return new GeneralName(GeneralName.uniformResourceIdentifier, host);
         boolean address = host.contains(":") || host.matches("[0-9.]+");
         return new GeneralName(address ? GeneralName.iPAddress : GeneralName.dNSName, host);
     }

@@ -53,7 +53,7 @@ public interface TlsProvider {
     void verifyClient(SSLSession session, SocketAddress remote) throws SSLException;
 
     /**
-     * Has an established connection closed once the certificate of the other side is revoked.
+     * Has an established connection closed once the certificate of the other side is revoked, or its CA is removed.
      *
      * @throws SSLException if the certificates or keys are missing or unusable
      */

@@ -7,6 +7,8 @@ const POLL_MILLIS = 1000;
 const PERMISSION_DENIED = 7;
 const UNAVAILABLE = 14;
 const UNAUTHENTICATED = 16;
+/** The console knows its user only from a login, so the browser's certificate must not name another one. */
+const WITHOUT_CERTIFICATE = { 'Grpc-Metadata-Grpcgateway-Accept': '*/*' };
 
 export const state = {
   /**
@@ -63,7 +65,7 @@ export async function* stream(path, request, signal) {
 async function post(path, request, token, signal, moreHeaders) {
   const sentIn = session;
   // A page of another origin cannot send this header, so the member accepts the request even if a proxy replaces the host.
-  const headers = { 'Actd-Same-Origin': '1', ...(token && { Authorization: token }), ...moreHeaders };
+  const headers = { 'Actd-Same-Origin': '1', ...WITHOUT_CERTIFICATE, ...(token && { Authorization: token }), ...moreHeaders };
   const response = await fetch(`../v3/${path}`, { method: 'POST', headers, body: JSON.stringify(request), signal }).catch(noResponse);
   if (response.ok) return response;
   const body = await response.text().catch(noResponse);

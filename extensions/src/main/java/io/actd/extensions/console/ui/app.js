@@ -85,7 +85,7 @@ function Banner() {
   const { status, statusError } = state;
   let text;
   if (statusError?.message.startsWith('CommonName')) {
-    text = 'Your client certificate has a common name, which the JSON gateway rejects. Use a certificate without one, and log in with a password.';
+    text = 'Your client certificate has a common name, which the JSON gateway rejects. Use a certificate without one, or start the member with --client-cert-auth-http. Then log in with a password.';
   } else if (statusError) {
     text = `${statusError.message} ${status ? 'What you see may be out of date. ' : ''}Retrying…`;
   } else if (status?.starting) {
