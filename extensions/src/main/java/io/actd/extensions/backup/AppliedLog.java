@@ -3,6 +3,7 @@ package io.actd.extensions.backup;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalEntryReader;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.protocol.extension.ReadLogResponseOrBuilder;
 import io.actd.raft.Entry;
@@ -53,16 +54,21 @@ public final class AppliedLog {
     }
 
     /**
-     * Converts a log entry to its form in the response. A login becomes a no-op, because it contains a valid token and
-     * changes nothing that is stored.
+     * Converts a log entry to its form in the response. The start and the end of a simple token become no-ops. They
+     * change nothing that is stored, and a member that lags accepts the token even after its end.
      */
     private static ReadLogResponse.Entry.Builder encode(Entry entry) {
         var encoded = ReadLogResponse.Entry.newBuilder()
                 .setTerm(entry.term())
                 .setConfChange(entry.type() == Entry.Type.CONF_CHANGE);
-        if (!encoded.getConfChange() && CommandPayload.decode(entry.payload()).hasAuthenticate()) return encoded;
+        if (!encoded.getConfChange() && hasToken(CommandPayload.decode(entry.payload()))) return encoded;
         return encoded.setPayload(
                 UnsafeByteOperations.unsafeWrap(entry.payload().bytes()));
+    }
+
+    private static boolean hasToken(InternalRaftRequest command) {
+        return command.hasAuthenticate()
+                || !command.getTokenRevoke().getSimpleToken().isEmpty();
     }
 
     /** Returns the entry with this log index, which must be in the page. */
