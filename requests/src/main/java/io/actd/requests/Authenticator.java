@@ -148,6 +148,7 @@ record Authenticator(ReadApi member, AuthConfig config) {
                     return identity;
                 }),
                 member.state().leases(),
+                member.state().members(),
                 mode);
     }
 

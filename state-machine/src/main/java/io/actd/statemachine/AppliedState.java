@@ -183,7 +183,7 @@ final class AppliedState implements State {
         if (!mayBeRetry || alarm != EtcdError.NO_SPACE) RequestException.throwIfError(alarm);
         var user =
                 new AuthInfo(entry.getHeader().getUsername(), entry.getHeader().getAuthRevision());
-        var caller = new AuthChecks(auth.current(), () -> user, leases, AuthChecks.Mode.FULL);
+        var caller = new AuthChecks(auth.current(), () -> user, leases, cluster, AuthChecks.Mode.FULL);
         if (auth.current().enabled()) command.authorize(caller, this);
         return caller;
     }

@@ -7,8 +7,10 @@ import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.RootOperation;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -19,10 +21,15 @@ import java.util.function.Supplier;
  * the backup, the request is also published as an event, so that other extensions can report that age.
  */
 public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer<Message> publisher)
-        implements Procedure, RootOperation {
+        implements Procedure, UserOperation {
     @Override
     public Policy policy() {
         return Policy.read(Priority.BULK, Kind.BACKUP, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+    }
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireAnyOf(Right.BACKUP);
     }
 
     @Override

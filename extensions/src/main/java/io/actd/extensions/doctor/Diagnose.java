@@ -9,6 +9,7 @@ import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.DiagnoseResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.UserOperation;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +29,14 @@ public record Diagnose(
 
     @Override
     public CompletionStage<DiagnoseResponse> execute(Call call) {
-        boolean isRoot = call.permissions().isRoot();
+        boolean isMonitor = call.permissions().has(Right.MONITOR);
         List<MassDelete> deletes = undoable == null ? List.of() : undoable.of(call.state(), call.permissions());
         var cluster = clusterStatus.execute(call);
         var reports = timeline.reports().observeAll();
         var scheduler = call.processor().scheduler();
         // Concurrent callers share the reports. Only the work on the response waits in the scheduler.
         return cluster.thenCompose(status -> reports.thenCompose(observations ->
-                scheduler.submit(call, Work.REPORT, () -> response(call, status, observations, deletes, isRoot))));
+                scheduler.submit(call, Work.REPORT, () -> response(call, status, observations, deletes, isMonitor))));
     }
 
     private DiagnoseResponse response(
@@ -43,12 +44,12 @@ public record Diagnose(
             ClusterStatusResponse status,
             Map<Long, Observation> observations,
             List<MassDelete> deletes,
-            boolean isRoot) {
+            boolean isMonitor) {
         var history = timeline.history();
         var events = history.events(status.getManaged());
         long now = call.state().clock().epochMillis();
         var electionTimeout = call.processor().settings().electionTimeout();
-        var diagnosis = new Diagnosis(status, observations, events, deletes, now, electionTimeout, isRoot);
+        var diagnosis = new Diagnosis(status, observations, events, deletes, now, electionTimeout, isMonitor);
         var response = DiagnoseResponse.newBuilder()
                 .setHeader(status.getHeader())
                 .setUnixMillis(now)

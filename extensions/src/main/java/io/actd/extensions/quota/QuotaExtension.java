@@ -91,13 +91,13 @@ public final class QuotaExtension implements Extension, StateExtension {
                 });
     }
 
-    /** Gives the action each quota with its label, which is a placeholder unless the viewer may read the prefix. */
+    /** Gives the action each quota with its label, which is a placeholder unless the viewer may list that quota. */
     private static void forEachQuota(StateView machine, Viewer viewer, BiConsumer<String, QuotaUsage> action) {
         var quotas = QuotaTable.of(machine.current());
         int index = 0;
         for (var usage : quotas.list(quotas.defaults())) {
             var prefix = usage.getQuota().getPrefix();
-            var label = viewer.mayRead(KeyRange.ofPrefix(prefix))
+            var label = viewer.isMonitor() || viewer.mayRead(KeyRange.ofPrefix(prefix))
                     ? TextFormat.escapeBytes(prefix)
                     : Viewer.placeholder(index);
             index++;

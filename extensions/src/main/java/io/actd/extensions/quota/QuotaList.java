@@ -7,10 +7,14 @@ import io.actd.protocol.extension.QuotaListResponse;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
+import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.operation.UserOperation;
 
-/** Lists the quotas of the prefixes that the caller may read, with their usage, and those of the caller's roles. */
+/**
+ * Lists the quotas of the prefixes that the caller may read, with their usage, and those of the caller's roles. The
+ * right to monitor shows all.
+ */
 public record QuotaList(QuotaListRequest request) implements Query, UserOperation {
     @Override
     public Policy policy() {
@@ -22,12 +26,15 @@ public record QuotaList(QuotaListRequest request) implements Query, UserOperatio
     public Result read(State state, Permissions caller) {
         var response = QuotaListResponse.newBuilder().setHeader(state.header());
         var table = QuotaTable.of(state);
+        boolean seesAll = caller.has(Right.MONITOR);
         for (var usage : table.list(table.defaults())) {
-            if (caller.mayRead(KeyRange.ofPrefix(usage.getQuota().getPrefix()))) response.addQuotas(usage);
+            if (seesAll || caller.mayRead(KeyRange.ofPrefix(usage.getQuota().getPrefix()))) {
+                response.addQuotas(usage);
+            }
         }
-        var user = AuthState.of(state).user(caller.identity().user());
+        var user = AuthState.of(state).user(caller.identity());
         for (var quota : table.roles()) {
-            if (caller.isRoot() || (user != null && user.getRolesList().contains(quota.getRole()))) {
+            if (seesAll || (user != null && user.getRolesList().contains(quota.getRole()))) {
                 response.addRoleQuotas(quota);
             }
         }

@@ -1,6 +1,7 @@
 package io.actd.extensions.standby;
 
 import io.actd.extensions.standby.source.Sender;
+import io.actd.protocol.FenceIds;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
@@ -23,22 +24,13 @@ record Fence(Attempt attempt) {
     private static final Logger log = LoggerFactory.getLogger(Fence.class);
     private static final long EPOCH_MASK = (1 << 20) - 1;
 
-    /** The upper 16 bits of a fence ID, by which a source that is actd tells a fence from other alarms. */
-    private static final long MARK = 0xfe7c;
-
-    private static final int MARK_SHIFT = 48;
     private static final String NAME_PREFIX = "actd-standby-";
 
     /** Returns the ID that tells the fences of this standby from those of others. The first takeover records it. */
     static long idOf(LocalMember member) {
         long recorded = member.state().getFenceId();
         if (recorded != 0) return recorded;
-        return (MARK << MARK_SHIFT) | (member.api.disk().incarnation().id() >>> (Long.SIZE - MARK_SHIFT));
-    }
-
-    /** Returns whether the member ID of an alarm has the form of a fence. */
-    static boolean isFence(long alarmId) {
-        return alarmId >>> MARK_SHIFT == MARK;
+        return FenceIds.of(member.api.disk().incarnation().id());
     }
 
     /** Returns the {@link Sender#standby} of the standby that has this fence ID, or has raised this alarm. */

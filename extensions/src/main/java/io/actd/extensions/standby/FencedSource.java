@@ -1,6 +1,7 @@
 package io.actd.extensions.standby;
 
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.FenceIds;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import io.actd.requests.CallContext;
@@ -23,7 +24,7 @@ final class FencedSource {
         var fences = state.alarms().active(AlarmType.CORRUPT).stream()
                 .map(AlarmMember::getMemberID)
                 .filter(id ->
-                        Fence.isFence(id) && state.members().all().stream().noneMatch(each -> each.getID() == id))
+                        FenceIds.isFence(id) && state.members().all().stream().noneMatch(each -> each.getID() == id))
                 .map(Fence::standbyName)
                 .toList();
         var caller = Objects.requireNonNullElse(call.caller().apiVersion(), "");

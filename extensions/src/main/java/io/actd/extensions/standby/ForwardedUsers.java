@@ -54,7 +54,7 @@ final class ForwardedUsers {
             return Stages.of(to.login().stranger());
         }
         if (hasToken(call)) return Stages.of(to.login().sender(MISSING_TOKEN));
-        // The standby cannot present the caller's certificate. Its own rights equal only those of the root role.
+        // The standby cannot present the caller's certificate. Only the root role covers all that it may do itself.
         return (mayWait ? member.sourceUsers.awaitCurrent() : Stages.of(true)).thenCompose(areCurrent -> {
             StandbyException.throwIf(!areCurrent, "it is copying the changed users and roles of the source");
             EtcdError.STANDBY_READ_ONLY.throwIf(

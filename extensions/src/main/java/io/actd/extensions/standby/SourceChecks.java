@@ -26,7 +26,7 @@ record SourceChecks(MemberConfig config, Environment environment) {
 
     /** @param copiedBytes the size of what an earlier attempt has copied */
     CompletionStage<Void> beforeSeeding(SourceMember from, long copiedBytes) {
-        // Like a snapshot, this needs the root role.
+        // Like a snapshot, this needs the root role, or on actd the right of a standby.
         return from.call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
                 .thenCompose(roles -> from.status())
                 .thenCompose(status -> {

@@ -84,6 +84,6 @@ class StandbyException extends RuntimeException {
         }
         return rejection.is(EtcdError.AUTH_FAILED)
                 ? "--standby-password-file must have the password of --standby-user, without a byte order mark, added spaces or a second line"
-                : "--standby-user or --standby-cert must name a user with the root role";
+                : "--standby-user or --standby-cert must name a user with the root role, or on actd with the role actd:standby";
     }
 }

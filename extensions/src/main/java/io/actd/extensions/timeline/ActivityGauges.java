@@ -42,7 +42,7 @@ record ActivityGauges(MetricRegistry registry, RecentActivity activity) {
             var report = activity.report(MAX_CLIENTS);
             for (int i = 0; i < report.getClientsCount(); i++) {
                 var load = report.getClients(i);
-                boolean named = viewer.isRoot() || load.getClient().equals(RecentActivity.OTHERS);
+                boolean named = viewer.isMonitor() || load.getClient().equals(RecentActivity.OTHERS);
                 series.call(
                         value.applyAsDouble(load, report.getSeconds()),
                         named ? load.getClient() : Viewer.placeholder(i));

@@ -4,6 +4,7 @@ import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Right;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +25,10 @@ public record Viewer(@Nullable Permissions permissions) {
         return "'hidden-" + (index + 1) + "'";
     }
 
-    /** Returns whether the caller has the root role, or authentication is disabled. */
-    public boolean isRoot() {
+    /** Returns whether the caller has the right to monitor or the root role, or authentication is disabled. */
+    public boolean isMonitor() {
         try {
-            return permissions != null && permissions.isRoot();
+            return permissions != null && permissions.has(Right.MONITOR);
         } catch (RequestException invalidToken) {
             return false;
         }

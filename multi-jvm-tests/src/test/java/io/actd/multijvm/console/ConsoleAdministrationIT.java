@@ -109,6 +109,22 @@ class ConsoleAdministrationIT extends ConsoleTestBase {
     }
 
     @Test
+    void userWithARight_seesItAndMayDoOnlyThatJob() {
+        call("auth/user/add", "{'name':'janitor','password':'secret'}");
+        call("auth/user/grant", "{'user':'janitor','role':'actd:defrag'}");
+
+        open("janitor", "access");
+        browser.sees("#roles tr", "actd:defrag", "Right defrag");
+        browser.click("nav a", "Maintenance");
+        browser.click("button", "Defragment");
+        browser.sees("#defragmentation", "Defragmented");
+        assertEquals(List.of("Defragment"), browser.texts("main button:enabled"));
+
+        call("auth/user/delete", "{'name':'janitor'}");
+        call("auth/role/delete", "{'role':'actd:defrag'}");
+    }
+
+    @Test
     void pekko_showsOnlyTheApplicationsThatTheUserMayRead() throws IOException {
         putPekkoApplication("team/");
         putPekkoApplication("other/");

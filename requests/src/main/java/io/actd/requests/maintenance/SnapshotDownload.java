@@ -15,7 +15,10 @@ import io.actd.requests.Call;
 import io.actd.requests.PullSource;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.StreamOperation;
-import io.actd.statemachine.operation.RootOperation;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 import io.actd.statemachine.snapshot.BoltSnapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Streams the store as an etcd snapshot file (spec MT-13). The snapshot contains everything applied before the call. It
  * does not block writes, Raft or other reads: it reads one flushed state as bulk work.
  */
-public record SnapshotDownload(SnapshotRequest request) implements StreamOperation, RootOperation {
+public record SnapshotDownload(SnapshotRequest request) implements StreamOperation, UserOperation {
     private static final Logger log = LoggerFactory.getLogger(SnapshotDownload.class);
 
     /** Chunks read per task, to limit thread handoffs. */
@@ -41,6 +44,11 @@ public record SnapshotDownload(SnapshotRequest request) implements StreamOperati
     @Override
     public Policy policy() {
         return Policy.read(Priority.BULK, Kind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);
+    }
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireAnyOf(Right.BACKUP, Right.STANDBY);
     }
 
     @Override

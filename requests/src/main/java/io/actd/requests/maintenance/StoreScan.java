@@ -16,6 +16,8 @@ import io.actd.requests.Procedure;
 import io.actd.requests.RpcException;
 import io.actd.requests.Shared;
 import io.actd.statemachine.StoreMaintenance;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.io.UncheckedIOException;
@@ -26,7 +28,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A pass over this member's whole store, which needs root and changes no replicated state. */
+/** A pass over this member's whole store, which needs root or a right, and changes no replicated state. */
 public interface StoreScan extends Procedure, RootOperation {
     @Override
     default Policy policy() {
@@ -62,6 +64,10 @@ public interface StoreScan extends Procedure, RootOperation {
 
     /** Spec MT-15. */
     record HashKv(HashKVRequest request) implements StoreScan {
+        @Override
+        public void authorize(Permissions caller, State state) {
+            caller.requireAnyOf(Right.BACKUP, Right.STANDBY);
+        }
 
         @Override
         public CompletionStage<Message> execute(Call call) {
@@ -74,6 +80,11 @@ public interface StoreScan extends Procedure, RootOperation {
         @Override
         public Policy policy() {
             return StoreScan.super.policy().with(Kind.MAINTENANCE);
+        }
+
+        @Override
+        public void authorize(Permissions caller, State state) {
+            caller.requireAnyOf(Right.DEFRAG);
         }
 
         private static final Logger log = LoggerFactory.getLogger(Defragment.class);

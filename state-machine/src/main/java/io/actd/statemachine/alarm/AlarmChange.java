@@ -2,6 +2,7 @@ package io.actd.statemachine.alarm;
 
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
+import io.actd.protocol.FenceIds;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
@@ -12,13 +13,14 @@ import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.RootOperation;
+import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Activates or deactivates an alarm (spec MT-3, MT-4). */
-public record AlarmChange(AlarmRequest request) implements Command, RootOperation {
+/** Activates or deactivates an alarm (spec MT-3, MT-4). That needs the root role, except for the fence of a standby. */
+public record AlarmChange(AlarmRequest request) implements Command, UserOperation {
 
     @Override
     public Policy policy() {
@@ -30,6 +32,15 @@ public record AlarmChange(AlarmRequest request) implements Command, RootOperatio
     @Override
     public void validate(RequestLimits limits) {
         EtcdError.INVALID_ALARM_ACTION.throwIf(request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED);
+    }
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        boolean isFence = request.getAlarm() == AlarmType.CORRUPT
+                && FenceIds.isFence(request.getMemberID())
+                && ClusterTable.of(state).find(request.getMemberID()) == null;
+        if (isFence) caller.requireAnyOf(Right.STANDBY);
+        else caller.requireRoot();
     }
 
     @Override

@@ -3,11 +3,14 @@ package io.actd.statemachine.auth;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.auth.Permission;
+import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Right;
 import java.util.function.Supplier;
 
 /**
@@ -15,8 +18,9 @@ import java.util.function.Supplier;
  *
  * @param caller is asked only if a check needs it, and throws if the caller's token is invalid
  * @param leases provides the keys of a lease, which determine who may use it
+ * @param cluster tells whether rights count. A standby can copy one while it has a member that would ignore it
  */
-public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseTable leases, Mode mode)
+public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseTable leases, ClusterTable cluster, Mode mode)
         implements Permissions {
     private static final int PRELIMINARY_LEASE_KEYS = 8;
 
@@ -42,6 +46,11 @@ public record AuthChecks(AuthState auth, Supplier<AuthInfo> caller, LeaseTable l
     @Override
     public void requireRoot() {
         RequestException.throwIfError(auth.checkAdmin(identity()));
+    }
+
+    @Override
+    public boolean has(Right right) {
+        return isRoot() || (cluster.allows(Feature.RIGHTS) && auth.hasRight(identity(), right));
     }
 
     @Override

@@ -19,7 +19,12 @@ import io.actd.statemachine.operation.State;
 public interface AuthCommand extends Command, RootOperation {
     @Override
     default Policy policy() {
-        return Policy.write(Priority.ADMIN, Kind.AUTH, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);
+        return Policy.write(Priority.ADMIN, Kind.AUTH, feature(), BlockedBy.NONE, Idempotence.IDEMPOTENT);
+    }
+
+    /** Returns what all members must support before the command is proposed. */
+    default Feature feature() {
+        return Feature.ETCD;
     }
 
     /** Assumes that the command adds a user, a role, a granted role or a permission. */

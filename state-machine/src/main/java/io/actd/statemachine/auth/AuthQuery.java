@@ -15,6 +15,7 @@ import io.actd.protocol.api.AuthUserListResponse;
 import io.actd.protocol.auth.Permission;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
+import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.util.List;
@@ -86,7 +87,7 @@ public interface AuthQuery extends Query, RootOperation {
         }
     }
 
-    /** Lists the permissions of a role. Only root may ask for a role that it does not have. */
+    /** Lists the permissions and the right of a role. Only root may ask for a role that it does not have. */
     record RoleGet(AuthRoleGetRequest request) implements AuthQuery {
         /** The permission of the {@code root} role, regardless of what it was granted (spec A-12). */
         private static final Permission EVERYTHING = Permission.newBuilder()
@@ -96,21 +97,27 @@ public interface AuthQuery extends Query, RootOperation {
 
         @Override
         public void authorize(Permissions caller, State state) {
-            var user = AuthState.of(state).user(caller.identity().user());
+            var user = AuthState.of(state).user(caller.identity());
             if (user == null || !user.getRolesList().contains(request.getRole())) caller.requireRoot();
         }
 
         @Override
         public Result read(State state, Permissions caller) {
-            var granted = AuthState.of(state).requireRole(request.getRole()).getKeyPermissionList();
+            var role = AuthState.of(state).requireRole(request.getRole());
+            var granted = role.getKeyPermissionList();
             return Result.of(AuthRoleGetResponse.newBuilder()
                     .setHeader(state.header())
+                    .setRight(role.getRight())
                     .addAllPerm(request.getRole().equals(AuthState.ROOT) ? List.of(EVERYTHING) : granted));
         }
     }
 
-    /** Lists the names of all roles. */
+    /** Lists the names of all roles. A standby tests its credentials with it, before it downloads a snapshot. */
     record RoleList(AuthRoleListRequest request) implements AuthQuery {
+        @Override
+        public void authorize(Permissions caller, State state) {
+            caller.requireAnyOf(Right.STANDBY);
+        }
 
         @Override
         public Result read(State state, Permissions caller) {

@@ -1,5 +1,6 @@
 package io.actd.statemachine.auth;
 
+import io.actd.statemachine.operation.Right;
 import java.util.Objects;
 import com.google.common.collect.MapMaker;
 import com.google.common.hash.Hashing;
@@ -206,6 +207,13 @@ public final class AuthState {
         return CollectionConverters.asJavaCollection(users.values()).stream();
     }
 
+    /** Returns the users that have this role, each without it. */
+    List<User> usersAfterRevoking(String role) {
+        return users().filter(user -> user.getRolesList().contains(role))
+                .map(user -> UserCommands.without(user, role))
+                .toList();
+    }
+
     /** Returns null if the caller may perform root-only operations, otherwise the error (spec ). */
     public @Nullable EtcdError checkAdmin(AuthInfo caller) {
         if (!enabled) return null;
@@ -213,6 +221,16 @@ public final class AuthState {
         var user = user(caller);
         if (user == null) return EtcdError.USER_NOT_FOUND;
         return isRoot(user) ? null : EtcdError.PERMISSION_DENIED;
+    }
+
+    /** Returns whether one of the caller's roles carries this right. */
+    boolean hasRight(AuthInfo caller, Right right) {
+        var user = user(caller);
+        var role = role(right.roleName());
+        return user != null
+                && role != null
+                && role.getRight().equals(right.id())
+                && user.getRolesList().contains(right.roleName());
     }
 
     /** Returns null if the caller has this access, READ or WRITE, to all keys of the range, otherwise the error. */

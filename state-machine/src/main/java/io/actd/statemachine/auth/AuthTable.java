@@ -117,6 +117,17 @@ public final class AuthTable {
     }
 
     /**
+     * Adds a role and replaces users, as one change.
+     *
+     * @param changed are written in this order
+     */
+    void addRole(Role role, List<User> changed) {
+        var next = write(state, role);
+        for (var user : changed) next = write(next, user);
+        publishNextRevision(next);
+    }
+
+    /**
      * Removes a role.
      *
      * @param changed the users that had the role, already without it

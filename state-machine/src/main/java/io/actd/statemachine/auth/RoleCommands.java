@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthRoleAddResponse;
 import io.actd.protocol.api.AuthRoleDeleteRequest;
@@ -25,13 +26,24 @@ public final class RoleCommands {
 
     private RoleCommands() {}
 
-    /** Creates a role without permissions. */
+    /** Creates a role without permissions, or the role of a right. */
     public record Add(AuthRoleAddRequest request) implements AuthCommand {
+        @Override
+        public Feature feature() {
+            return RightRoles.featureFor(request.getName());
+        }
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
             EtcdError.ROLE_EMPTY.throwIf(request.getName().isEmpty());
             EtcdError.ROLE_EXISTS.throwIf(AuthState.of(state).role(request.getName()) != null);
+            var withRight = RightRoles.create(request.getName(), state);
+            if (withRight != null) {
+                // An imported user may name a role that does not exist, and must not get the right by that.
+                var users = AuthState.of(state).usersAfterRevoking(request.getName());
+                return change(
+                        state, AuthRoleAddResponse.newBuilder()::setHeader, table -> table.addRole(withRight, users));
+            }
             var role = Role.newBuilder().setName(request.getNameBytes()).build();
             return change(state, AuthRoleAddResponse.newBuilder()::setHeader, table -> table.put(role));
         }
@@ -52,10 +64,7 @@ public final class RoleCommands {
             var name = request.getRole();
             EtcdError.INVALID_AUTH_MANAGEMENT.throwIf(auth.isProtected(name));
             auth.requireRole(name);
-            var users = auth.users()
-                    .filter(user -> user.getRolesList().contains(name))
-                    .map(user -> UserCommands.without(user, name))
-                    .toList();
+            var users = auth.usersAfterRevoking(name);
             return change(
                     state, AuthRoleDeleteResponse.newBuilder()::setHeader, table -> table.removeRole(name, users));
         }

@@ -4,6 +4,7 @@ import static io.actd.statemachine.auth.AuthTable.change;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserAddResponse;
@@ -75,18 +76,29 @@ public final class UserCommands {
         }
     }
 
-    /** Gives a user a role (spec A-9). */
+    /** Gives a user a role (spec A-9). It creates the role of a right if no role has that name. */
     public record GrantRole(AuthUserGrantRoleRequest request) implements AuthCommand {
+        @Override
+        public Feature feature() {
+            return RightRoles.featureFor(request.getRole());
+        }
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
             var user = AuthState.of(state).requireUser(request.getUser());
+            var withRight = RightRoles.create(request.getRole(), state);
+            if (withRight != null) {
+                // An imported user may name a role that does not exist, and must not get the right by that.
+                var users = new ArrayList<>(AuthState.of(state).usersAfterRevoking(request.getRole()));
+                users.add(with(user, request.getRole()));
+                return change(
+                        state,
+                        AuthUserGrantRoleResponse.newBuilder()::setHeader,
+                        table -> table.addRole(withRight, users));
+            }
             if (!request.getRole().equals(AuthState.ROOT)) AuthState.of(state).requireRole(request.getRole());
             return change(state, AuthUserGrantRoleResponse.newBuilder()::setHeader, table -> {
-                var roles = new TreeSet<>(user.getRolesList());
-                if (roles.add(request.getRole())) {
-                    table.put(user.toBuilder().clearRoles().addAllRoles(roles).build());
-                }
+                if (!user.getRolesList().contains(request.getRole())) table.put(with(user, request.getRole()));
             });
         }
     }
@@ -104,6 +116,12 @@ public final class UserCommands {
             return change(
                     state, AuthUserRevokeRoleResponse.newBuilder()::setHeader, table -> table.put(without(user, role)));
         }
+    }
+
+    private static User with(User user, String role) {
+        var roles = new TreeSet<>(user.getRolesList());
+        roles.add(role);
+        return user.toBuilder().clearRoles().addAllRoles(roles).build();
     }
 
     static User without(User user, String role) {

@@ -6,15 +6,21 @@ import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RootOperation;
+import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.State;
+import io.actd.statemachine.operation.UserOperation;
 
 /** Discards the history before a revision (spec C-1). Its records are removed later, in the background. */
-public record Compact(CompactionRequest request) implements Command, RootOperation {
+public record Compact(CompactionRequest request) implements Command, UserOperation {
 
     @Override
     public Policy policy() {
         return Policy.write(Priority.ADMIN, Kind.WRITE, Feature.ETCD, BlockedBy.CORRUPT, Idempotence.IDEMPOTENT);
+    }
+
+    @Override
+    public void authorize(Permissions caller, State state) {
+        caller.requireAnyOf(Right.COMPACT);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.actd.statemachine.kv;
 
+import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ExtensionApi;
@@ -8,12 +9,14 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.DeferredResponse;
 
 /** Reads the key-values of a range at one revision (spec RG-1 to RG-14). */
 @ExtensionApi
 public record Range(RangeRequest request) implements Query {
+    private static final ByteString PROBED_KEY = ByteString.copyFrom(new byte[1]);
 
     @Override
     public Policy policy() {
@@ -31,7 +34,15 @@ public record Range(RangeRequest request) implements Query {
 
     @Override
     public void authorize(Permissions caller, State state) {
+        if (isHeaderProbe() && caller.has(Right.BACKUP)) return;
         caller.requireRead(KeyRange.of(request.getKey(), request.getRangeEnd()));
+    }
+
+    /** Returns whether this is the read with which a continuous backup learns the current revision. */
+    private boolean isHeaderProbe() {
+        return request.getCountOnly()
+                && request.getRangeEnd().isEmpty()
+                && request.getKey().equals(PROBED_KEY);
     }
 
     /** It only locates the key-values. A large response is read while it is sent. */

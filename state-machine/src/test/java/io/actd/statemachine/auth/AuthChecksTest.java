@@ -48,6 +48,7 @@ class AuthChecksTest {
                 return new AuthInfo("u", 1);
             },
             machine.state().leases(),
+            machine.state().members(),
             AuthChecks.Mode.FULL);
 
     private static Permission.Builder permission(Permission.Type type, String key, String end) {

@@ -130,7 +130,7 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
                 ? AuthInfo.MEMBER
                 : new AuthInfo("a", state.view().auth().revision());
         var caller =
-                new AuthChecks(state.view().auth(), () -> user, state.view().leases(), AuthChecks.Mode.FULL);
+                new AuthChecks(state.view().auth(), () -> user, state.view().leases(), state.view().members(), AuthChecks.Mode.FULL);
         try {
             operation.validate(LIMITS);
             if (state.view().auth().enabled()) {

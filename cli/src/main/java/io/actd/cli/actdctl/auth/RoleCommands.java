@@ -36,6 +36,7 @@ public final class RoleCommands extends CommandGroup {
 
     static void printRole(ClientCommand command, String role, AuthRoleGetResponse response) {
         command.println("Role " + role);
+        if (!response.getRight().isEmpty()) command.println("Right: " + response.getRight());
         command.println("KV Read:");
         print(command, response, Permission.Type.READ);
         command.println("KV Write:");
@@ -98,7 +99,7 @@ public final class RoleCommands extends CommandGroup {
         }
     }
 
-    @Command(name = "get", customSynopsis = "NAME", description = "Prints the permissions of a role.")
+    @Command(name = "get", customSynopsis = "NAME", description = "Prints the permissions and the right of a role.")
     static final class Get extends ClientCommand {
         @Override
         protected void run() {
@@ -108,6 +109,7 @@ public final class RoleCommands extends CommandGroup {
                     AuthRoleGetRequest.newBuilder().setRole(args.getFirst()).build();
             var response = call(AuthGrpc.getRoleGetMethod(), request);
             printFormatted(response, () -> printRole(this, args.getFirst(), response), () -> {
+                if (!response.getRight().isEmpty()) printField("Right", GoText.quote(response.getRightBytes()));
                 for (var permission : response.getPermList()) {
                     println("\"PermType\" :  " + permission.getPermType());
                     printField("Key", GoText.quote(permission.getKey()));

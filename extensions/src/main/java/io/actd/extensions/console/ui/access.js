@@ -5,13 +5,15 @@ import { isProtected, loadAuth, showName } from './auth.js';
 import { contains, parseKey } from './bytes.js';
 import { Badge, Card, Empty, Loaded, PageHeader, PagedArray, Table, useQuery } from './components.js';
 import { count } from './format.js';
-import { DeleteRoleDialog, RoleDialog, showPermission, usersWith } from './roles.js';
+import { DeleteRoleDialog, RoleDialog, showPermission, showRight, usersWith } from './roles.js';
 import { DeleteUserDialog, DisableDialog, EnableDialog, PasswordDialog, UserDialog } from './users.js';
 
 const PAGE_ROWS = 20;
 const CELL_ITEMS = 6;
 
 const badge = name => html`<${Badge}>${showName(name)}<//>${' '}`;
+
+const showGrant = grant => (typeof grant === 'string' ? showRight(grant) : showPermission(grant));
 
 export function Access() {
   const query = useQuery(loadAuth, []);
@@ -27,6 +29,8 @@ export function Access() {
     <${Loaded} query=${query}>${auth => {
       const bytes = parseKey(key);
       const granted = roles => roles.flatMap(role => auth.roles.get(role) ?? []).filter(permission => !key || contains(permission, bytes));
+      const rights = roles => (key ? [] : roles.flatMap(role => auth.rights.get(role) ?? []));
+      const grants = roles => html`<${Cell} items=${[...rights(roles), ...granted(roles)]} show=${showGrant} />`;
       const users = [...auth.users.keys()].filter(name => !key || granted(auth.users.get(name)).length);
       const roles = [...auth.roles.keys()].filter(name => !key || granted([name]).length);
       return html`
@@ -34,7 +38,7 @@ export function Access() {
         ${!isRoot() && html`<p class="notice accent">You see your own roles. You need the role root to see other users, and to change users, roles or passwords.</p>`}
         <${List} id="users" title="Users" columns=${['User', 'Roles']} names=${users} action=${button('New user', UserDialog)}>${name => html`
           <${Cell} items=${auth.users.get(name)} show=${badge} />
-          <${Cell} items=${granted(auth.users.get(name))} show=${showPermission} />
+          ${grants(auth.users.get(name))}
           <td><div class="actions">
             ${button('Roles', UserDialog, { name })}
             ${button('Password', PasswordDialog, { name })}
@@ -42,7 +46,7 @@ export function Access() {
           </div></td>`}<//>
         <${List} id="roles" title="Roles" columns=${['Role', 'Users']} names=${roles} action=${button('New role', RoleDialog)}>${name => html`
           <${Cell} items=${usersWith(name, auth)} show=${badge} />
-          <${Cell} items=${granted([name])} show=${showPermission} />
+          ${grants([name])}
           <td><div class="actions">${name === 'root' ? html`<span class="muted">Built in</span>` : html`
             ${button('Permissions', RoleDialog, { name })}
             ${button('Delete', DeleteRoleDialog, { name, risky: true })}`}

@@ -39,6 +39,9 @@ export const isDenied = error => error.code === PERMISSION_DENIED;
 
 export const isRoot = () => !state.user || state.user.roles.includes('root');
 
+/** Whether the user may do one job, such as 'backup'. */
+export const hasRight = right => isRoot() || Boolean(state.user.rights?.includes(right));
+
 /** Posts to /v3/PATH. The error has the gRPC status in `code`, if the member sent one. */
 export async function call(path, request = {}, { token = state.user?.token, timeout = TIMEOUT_MILLIS, headers } = {}) {
   const response = await post(path, request, token, AbortSignal.timeout(timeout), headers);
@@ -119,10 +122,12 @@ export async function readPage(ranges, from = '\0', size, options = { keys_only:
   return { items: keys.slice(0, size).map(key => byKey.get(key)), next: keys[size] };
 }
 
-export async function permissionsOf(role, options) {
-  if (role === 'root') return [{ ...prefixRange(''), type: 'READWRITE' }];
-  const { perm = [] } = await call('auth/role/get', { role }, options);
-  return perm.map(({ key, range_end, permType = 'READ' }) => ({ key: fromBase64(key), end: fromBase64(range_end), type: permType }));
+/** Returns { permissions, right }. An ordinary role has no right. */
+export async function readRole(role, options) {
+  if (role === 'root') return { permissions: [{ ...prefixRange(''), type: 'READWRITE' }] };
+  const { perm = [], right } = await call('auth/role/get', { role }, options);
+  const permissions = perm.map(({ key, range_end, permType = 'READ' }) => ({ key: fromBase64(key), end: fromBase64(range_end), type: permType }));
+  return { permissions, right };
 }
 
 /** The parts of a prefix that the user may read. */
@@ -186,9 +191,11 @@ export function setUser(user, changes) {
 
 async function readUser(name, token) {
   const { roles = [] } = await call('auth/user/get', { name }, { token });
-  const permissions = (await Promise.all(roles.map(role => permissionsOf(role, { token })))).flat();
+  const granted = await Promise.all(roles.map(role => readRole(role, { token })));
+  const permissions = granted.flatMap(role => role.permissions);
+  const rights = granted.flatMap(role => role.right ?? []);
   const readable = outermost(permissions.filter(({ type }) => type !== 'WRITE'));
-  return { name, token, roles, readable: readable.some(range => prefixOf(range) === '') ? null : readable };
+  return { name, token, roles, rights, readable: readable.some(range => prefixOf(range) === '') ? null : readable };
 }
 
 function within(inner, outer) {

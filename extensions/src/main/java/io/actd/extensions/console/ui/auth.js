@@ -1,5 +1,5 @@
 // Reads and changes users and roles. etcd's API takes a call for each, so they are cached for one auth revision.
-import { authenticate, call, isRoot, login, permissionsOf, refreshUser, replaceSession, setUser, state, update } from './api.js';
+import { authenticate, call, isRoot, login, readRole, refreshUser, replaceSession, setUser, state, update } from './api.js';
 import { rangeFields, showKey, utf8 } from './bytes.js';
 
 // Leaves some of the browser's six connections to other requests.
@@ -7,7 +7,7 @@ const PARALLEL_CALLS = 4;
 
 export const FALLBACK_USER = 'root-fallback';
 
-/** The roles of each user and the permissions of each role, by name. */
+/** The roles of each user and the result of readRole() for each role, by name. */
 let cache = {};
 
 /** Also escapes blanks that a page would collapse, so that "root " cannot pose as "root". */
@@ -20,7 +20,10 @@ const ignore = pattern => error => {
   if (!pattern.test(error.message)) throw error;
 };
 
-/** Returns { enabled, users, roles }, with maps as in the cache. A user without the role root gets only what is its own. */
+/**
+ * Returns { enabled, users, roles, rights }. The maps have the roles of each user, and the permissions and the right of each role.
+ * A user without the role root gets only what is its own.
+ */
 export async function loadAuth(signal) {
   const { enabled = false, authRevision } = await call('auth/status');
   if (state.user && enabled) await refreshUser();
@@ -31,7 +34,9 @@ export async function loadAuth(signal) {
   const users = await readAll(await list('user', [state.user?.name]), cache.users, rolesOf, signal);
   // A user can have the role root without its having been created.
   const roleNames = new Set([...(await list('role', [])), ...[...users.values()].flat()]);
-  return { enabled, users, roles: await readAll([...roleNames], cache.roles, permissionsOf, signal) };
+  const roles = [...(await readAll([...roleNames], cache.roles, readRole, signal))];
+  const byRole = field => new Map(roles.map(([name, role]) => [name, role[field]]));
+  return { enabled, users, roles: byRole('permissions'), rights: byRole('right') };
 }
 
 /** Leaves out what has been deleted since it was listed. */

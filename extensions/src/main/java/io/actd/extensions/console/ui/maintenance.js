@@ -1,6 +1,6 @@
-// Snapshots, compaction, leadership, defragmentation and alarms. All need the role root.
+// Snapshots, compaction, leadership, defragmentation and alarms. Each needs the role root or a right.
 import { html, useState } from './lib/preact.js';
-import { call, isRoot, state, write } from './api.js';
+import { call, hasRight, isRoot, mayRead, state, write } from './api.js';
 import { prefixRange, rangeFields } from './bytes.js';
 import { Badge, Card, Dialog, DialogButton, ErrorNotice, PageHeader, useAction } from './components.js';
 import { count, size } from './format.js';
@@ -23,7 +23,7 @@ export function Maintenance() {
   const self = memberName(status, status.header.member_id);
   return html`
     <${PageHeader} title="Maintenance" />
-    ${!isRoot() && html`<p class="notice accent">You need the role root for everything on this page.</p>`}
+    ${!isRoot() && html`<p class="notice accent">You need the role root for this page, or the right for a snapshot, a compaction or a defragmentation.</p>`}
     ${status.alarms && html`<${Alarms} status=${status} />`}
     <div class="columns">
       <${Task} id="snapshot" title="Snapshot">
@@ -35,6 +35,9 @@ export function Maintenance() {
       <${Defragmentation} status=${status} self=${self} />
     </div>`;
 }
+
+/** The plan reads the history of all keys. */
+const mayCompact = () => hasRight('compact') && mayRead(prefixRange(''));
 
 /** Fixes the revision before the user confirms it. */
 async function planCompaction(amount, unit) {
@@ -67,7 +70,7 @@ function Compaction({ status }) {
         <option value="revision">Oldest revision to keep</option>
       </select>
       <input name="amount" type="number" aria-label=${unit} min=${byRevision ? 1 : 0} step=${byRevision ? 1 : 'any'} required />
-      <button class="risky" disabled=${!isRoot() || prepare.busy}>Compact</button>
+      <button class="risky" disabled=${!mayCompact() || prepare.busy}>Compact</button>
     </form>
     <${ErrorNotice} error=${prepare.error} />
     <${Done} text=${done} />
@@ -108,7 +111,7 @@ function Defragmentation({ status, self }) {
   });
   return html`<${Task} id="defragmentation" title="Defragmentation">
     <p class="muted">Reclaims the disk space of compacted revisions on ${self} now, which members also do by themselves. Its database has ${size(status.db_size)}.</p>
-    <div class="actions"><button disabled=${!isRoot() || action.busy} onClick=${action.run}>${action.busy ? 'Defragmenting…' : 'Defragment'}</button></div>
+    <div class="actions"><button disabled=${!hasRight('defrag') || action.busy} onClick=${action.run}>${action.busy ? 'Defragmenting…' : 'Defragment'}</button></div>
     <${ErrorNotice} error=${action.error} />
     <${Done} text=${done} />
   <//>`;

@@ -1,6 +1,6 @@
 // Is the cluster healthy, and who leads?
 import { html, useState } from './lib/preact.js';
-import { call, isRoot, state } from './api.js';
+import { call, hasRight, state } from './api.js';
 import { Charts } from './charts.js';
 import { Badge, Card, Empty, Icon, Loaded, PERIODIC, PageHeader, Table, link, useQuery } from './components.js';
 import { count, duration, hexId, plural, time } from './format.js';
@@ -81,7 +81,7 @@ export function Overview() {
 
 const Finding = ({ check, critical, summary, evidence, advice, commands, members }) => html`<section class="card finding ${critical ? 'bad' : 'warn'}">
   <p><${Badge}>${critical ? 'Critical' : 'Warning'}<//> <b>${summary}</b></p>
-  <p>${evidence} ${check === 'client-flood' && isRoot() && html`
+  <p>${evidence} ${check === 'client-flood' && hasRight('monitor') && html`
     <a href=${link('clients', { member: members.find(({ name }) => summary.endsWith(` ${name}`))?.id })}>Show the clients</a>`}</p>
   <p class="muted">${advice}</p>
   ${commands?.map(command => html`<code class="mono">${command}</code>`)}

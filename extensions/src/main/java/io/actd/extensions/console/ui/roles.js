@@ -16,6 +16,8 @@ export const showPermission = permission => html`<div class="permission">
   <${Badge} tone=${TONES[permission.type]}>${TYPES[permission.type]}<//> <span class="mono">${showRange(permission)}</span>
 </div>`;
 
+export const showRight = right => html`<div class="permission"><${Badge} tone="good">Right<//> <span class="mono">${right}</span></div>`;
+
 /** A key must not look like a prefix. */
 const showLiteral = key => showKey(key).replace(/\*$/, '\\x2a');
 
@@ -69,6 +71,7 @@ export function RoleDialog({ auth, name: initialName, onClose }) {
   return html`<${Dialog} title=${name ? `Permissions of ${showName(name)}` : 'New role'} action=${name ? 'Save' : 'Create'}
       danger=${replaced.length > 0} onConfirm=${save} onClose=${onClose}>
     ${!name && html`<label>Name<input name="role" autocomplete="off" required /></label>`}
+    ${auth.rights.get(name) && showRight(auth.rights.get(name))}
     <fieldset>
       <legend>Permissions</legend>
       ${rows.map((row, i) => html`<${Row} row=${row} onChange=${changed => setRows(rows.with(i, changed))} onRemove=${() => setRows(rows.toSpliced(i, 1))} />`)}

@@ -1,7 +1,7 @@
 // Downloads a snapshot (spec MT-13). The browser collects the stream in a Blob, outside the page's heap, and gets a file
 // to save only after the last byte.
 import { html } from './lib/preact.js';
-import { isRoot, state, stream } from './api.js';
+import { hasRight, state, stream } from './api.js';
 import { fromBase64 } from './bytes.js';
 import { Bar, ErrorNotice } from './components.js';
 import { localTime, size } from './format.js';
@@ -66,7 +66,7 @@ export function SnapshotDownload() {
     <div class="actions">${aborter ? html`
       <${Bar} value=${received} max=${total} />
       <span role="status">${total ? `${size(received)} of ${size(total)}` : 'Preparing…'}</span>
-      <button onClick=${() => aborter.abort()}>Cancel</button>` : html`<button disabled=${!isRoot()} onClick=${start}>Download</button>`}
+      <button onClick=${() => aborter.abort()}>Cancel</button>` : html`<button disabled=${!hasRight('backup')} onClick=${start}>Download</button>`}
     </div>
     <${ErrorNotice} error=${error} />
     ${name && html`<p class="notice good" role="status">Received all ${size(total)} of <span class="mono">${name}</span>.</p>`}`;

@@ -45,14 +45,20 @@ public final class ContinuousBackup implements AutoCloseable {
 
     /** Starts or continues a backup, and waits until it has a snapshot. */
     public ContinuousBackup(String endpoint, String rootPassword, Path path, Duration snapshotEvery) throws Exception {
+        this(endpoint, "root", rootPassword, path, snapshotEvery);
+    }
+
+    /** Like the other constructors, as any user. */
+    public ContinuousBackup(String endpoint, String user, String password, Path path, Duration snapshotEvery)
+            throws Exception {
         boolean isNew = !Files.exists(path.resolve("cluster"));
         settings = new RpcClient.Settings(
                 List.of(URI.create(endpoint)),
                 new TlsOptions(null, null, null, false),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(20),
-                "root",
-                rootPassword,
+                user,
+                password,
                 "");
         directory = new BackupDirectory(path);
         recorder = new BackupRecorder(settings, new BackupDestination.Local(path, null), snapshotEvery, log::add);
