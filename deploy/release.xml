@@ -10,6 +10,18 @@
   <presetdef name="set-time"><touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/></presetdef>
   <presetdef name="dated-zip"><zip modificationtime="${project.build.outputTimestamp}"/></presetdef>
 
+  <!-- Writes the bill of materials for target/stage and these directories, with the hashes of their jars. Fails if it lacks one of them. -->
+  <macrodef name="bill-of-materials">
+    <attribute name="file"/>
+    <attribute name="directories"/>
+    <sequential>
+      <java sourcefile="BillOfMaterials.java" fork="true" dir="${basedir}" failonerror="true">
+        <classpath><fileset dir="target/stage/lib/actd/lib" includes="jackson-*.jar"/></classpath>
+        <arg file="target/bom.json"/><arg file="@{file}"/><arg line="target/stage @{directories}"/>
+      </java>
+    </sequential>
+  </macrodef>
+
   <!-- Collects the native libraries of a platform in target/PLATFORM, and packs them with target/stage. -->
   <macrodef name="archive">
     <attribute name="platform"/>
@@ -37,12 +49,13 @@
           <name name="*.${suffix.@{os}}"/>
         </restrict>
       </dated-zip>
+      <bill-of-materials file="target/@{platform}/bom.json" directories="target/@{platform}"/>
       <set-time><fileset dir="target/@{platform}"/></set-time>
       <tar destfile="${prefix}-@{platform}.tar.gz" compression="gzip" longfile="gnu">
         <tarfileset dir="target" includes="${name}"/>
         <tarfileset prefix="${name}" dir="target/stage" includes="bin/*" filemode="755"/>
         <tarfileset prefix="${name}" dir="target/stage" excludes="bin/*"/>
-        <tarfileset prefix="${name}" dir="target/@{platform}" includes="lib/actd/*/*"/>
+        <tarfileset prefix="${name}" dir="target/@{platform}" includes="bom.json lib/actd/*/*"/>
       </tar>
       <fail message="The archive for @{platform} has more than ${archive.max.bytes} bytes">
         <condition><length file="${prefix}-@{platform}.tar.gz" when="greater" length="${archive.max.bytes}"/></condition>
@@ -79,11 +92,12 @@
 
   <target name="archives" depends="stage">
     <delete dir="${release.directory}"/>
-    <copy file="target/bom.json" tofile="${prefix}.cdx.json"/>
+    <mkdir dir="${release.directory}"/>
     <archive platform="linux-amd64" os="linux" arch="x86_64" storage="native/*-linux64* native/libleveldbjni.so" lz4="linux/amd64"/>
     <archive platform="linux-arm64" os="linux" arch="aarch_64" storage="native/*-linux-aarch64*" lz4="linux/aarch64"/>
     <archive platform="darwin-amd64" os="osx" arch="x86_64" storage="native/*-osx-x86_64*" lz4="darwin/x86_64"/>
     <archive platform="darwin-arm64" os="osx" arch="aarch_64" storage="native/*-osx-arm64*" lz4="darwin/aarch64"/>
+    <bill-of-materials file="${prefix}.cdx.json" directories="target/linux-amd64 target/linux-arm64 target/darwin-amd64 target/darwin-arm64"/>
     <tar destfile="${prefix}.tgz" compression="gzip"><fileset dir="target/stage/deploy/helm"><type type="file"/></fileset></tar>
   </target>
 

@@ -25,7 +25,6 @@ cp node/src/main/scripts/train.sh "$top/lib/scripts/train-actd.sh"
 cp cli/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"
 sh deploy/copy-documentation.sh "$top"
 grep -q pkg:npm/preact "$out/bom.json"
-cp "$out/bom.json" "$top/"
 
 for tool in actdctl actdutl; do
     "$top/bin/$tool" man >"$top/share/man/man1/$tool.1"

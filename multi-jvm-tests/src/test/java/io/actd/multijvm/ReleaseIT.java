@@ -14,9 +14,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
@@ -154,16 +158,39 @@ class ReleaseIT {
         }
     }
 
-    @Test
-    void billOfMaterials_listsEveryJar() throws Exception {
-        var unlisted = new ArrayList<>(files(unpack("linux-amd64")));
-        unlisted.removeIf(file -> !file.toString().endsWith(".jar"));
-        for (JsonNode component : read(file(".cdx.json")).get("components")) {
+    @ParameterizedTest
+    @ValueSource(strings = {"linux-amd64", "linux-arm64", "darwin-amd64", "darwin-arm64"})
+    void billsOfMaterials_haveTheHashesOfTheShippedJars(String platform) throws Exception {
+        Path home = unpack(platform);
+        var shipped = new TreeMap<String, String>();
+        for (Path file : files(home)) {
+            if (!file.toString().endsWith(".jar")) continue;
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file));
+            shipped.put(HexFormat.of().formatHex(hash), file.getFileName().toString());
+        }
+        var ofArchive = namesBySha256(read(home + "/bom.json"));
+        assertEquals(shipped.keySet(), ofArchive.keySet());
+        var ofRelease = namesBySha256(read(file(".cdx.json")));
+        shipped.forEach((hash, jar) -> {
+            assertTrue(jar.startsWith(ofArchive.get(hash)), jar);
+            assertTrue(ofRelease.containsKey(hash), jar);
+        });
+    }
+
+    /** Includes nested components, but not the published jars from which others were made. */
+    private static Map<String, String> namesBySha256(JsonNode parent) {
+        var names = new TreeMap<String, String>();
+        for (JsonNode component : parent.path("components")) {
             String name = component.get("name").asText() + "-"
                     + component.path("version").asText();
-            unlisted.removeIf(jar -> jar.getFileName().toString().startsWith(name));
+            for (JsonNode hash : component.path("hashes")) {
+                if (hash.get("alg").asText().equals("SHA-256")) {
+                    names.put(hash.get("content").asText(), name);
+                }
+            }
+            names.putAll(namesBySha256(component));
         }
-        assertEquals(List.of(), unlisted);
+        return names;
     }
 
     @Test
