@@ -112,9 +112,9 @@ record AuditLog(AuditSink sink, String member, Set<AuditKind> kinds, List<ByteSt
         }
 
         private boolean needsOwnLine(GrpcStatus status) {
-            if (request instanceof ReadLogRequest read
-                    && unaryResponse instanceof ReadLogResponse page
-                    && status.equals(GrpcStatus.OK)) {
+            if (!status.equals(GrpcStatus.OK)) return true;
+            if (LogReaders.PROBE.equals(request)) return readers.addProbe(caller.connection(), requester);
+            if (request instanceof ReadLogRequest read && unaryResponse instanceof ReadLogResponse page) {
                 return readers.add(caller.connection(), requester, read, page);
             }
             return true;

@@ -1,5 +1,7 @@
 package io.actd.extensions.audit;
 
+import com.google.protobuf.ByteString;
+import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
@@ -15,7 +17,7 @@ import java.util.function.LongSupplier;
  * a client gets a line when it starts, and none for each page. Further lines sum up what it has read.
  *
  * <p>A call is only summed up if it continues where the last one of the same requester on the same connection has
- * ended. Every other call gets its own line. Thread-safe.
+ * ended, or if it is the {@link #PROBE} of such a reader. Every other call gets its own line. Thread-safe.
  */
 final class LogReaders {
     /** A reader has ended if it has made no call for this long. */
@@ -27,6 +29,12 @@ final class LogReaders {
     /** Each call of a further reader gets its own line. */
     static final int MAX_READERS = 256;
 
+    /** With this read, a backup confirms every two seconds that its member is up to date. It returns no key. */
+    static final RangeRequest PROBE = RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(new byte[1]))
+            .setCountOnly(true)
+            .build();
+
     private static final String RPC = "/" + ExtensionGrpc.getReadLogMethod().getFullMethodName();
 
     private record Key(Object connection, Requester requester) {}
@@ -37,6 +45,7 @@ final class LogReaders {
         final long afterIndex;
         long lastIndex;
         long calls;
+        long probes;
         long calledNanos;
         long recordedNanos;
 
@@ -80,6 +89,13 @@ final class LogReaders {
         return starts;
     }
 
+    /** Counts a successful {@link #PROBE}, and returns whether it needs a line of its own. */
+    synchronized boolean addProbe(Object connection, Requester requester) {
+        var reader = readers.get(new Key(connection, requester));
+        if (reader != null) reader.probes++;
+        return reader == null;
+    }
+
     private static boolean continues(Reader reader, ReadLogRequest request, ReadLogResponse page) {
         return request.getAfterIndex() == reader.lastIndex && page.getAfterIndex() == reader.lastIndex;
     }
@@ -103,6 +119,7 @@ final class LogReaders {
             json.writeObjectFieldStart("reader");
             json.writeStringField("state", state);
             json.writeNumberField("calls", reader.calls);
+            json.writeNumberField("probes", reader.probes);
             json.writeNumberField("after_index", reader.afterIndex);
             json.writeNumberField("last_index", reader.lastIndex);
             json.writeEndObject();

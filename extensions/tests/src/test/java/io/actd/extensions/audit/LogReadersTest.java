@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.io.Resources;
+import io.actd.extensions.backup.tool.ContinuousBackup;
 import io.actd.grpc.Json;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
@@ -15,7 +17,10 @@ import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +100,14 @@ class LogReadersTest {
     }
 
     @Test
+    void probe_isSummedUpOnlyForAReader() {
+        assertTrue(readers.addProbe("a", BACKUP));
+        hasOwnLine("a", BACKUP, 10, 0);
+        assertFalse(readers.addProbe("a", BACKUP));
+        assertTrue(readers.addProbe("b", BACKUP));
+    }
+
+    @Test
     void readerGoesOnForHalfAnHour_isRecordedEveryTenMinutes() {
         for (int second = 0; second <= 1800; second++) {
             nanos = Duration.ofSeconds(second).toNanos();
@@ -139,6 +153,37 @@ class LogReadersTest {
                                 + line.path("code").asText()
                                 + line.at("/reader/calls").asText())
                         .toList());
+    }
+
+    @Test
+    void idleBackup_hasItsPollsAndProbesSummedUp(@TempDir Path dir) throws Exception {
+        var audit = dir.resolve("audit.json");
+        var flags = MemberFlags.of("m1", dir.resolve("m1"), "http://127.0.0.1:0", "http://127.0.0.1:" + Ports.free());
+        flags.put("audit-log", audit.toString());
+        try (var member = Actd.start(flags);
+                var backup = new ContinuousBackup(member.clientUrls().getFirst(), "", dir.resolve("backup"))) {
+            var before = ranges(member);
+            Polling.await("a probe", Duration.ofMinutes(1), Duration.ofMillis(200), () -> Optional.of(ranges(member))
+                    .filter(now -> !now.equals(before)));
+        }
+        var lines = Files.readAllLines(audit).stream()
+                .map(Json::parse)
+                .filter(line -> line.get("rpc").asText().endsWith("/ReadLog"))
+                .toList();
+        assertEquals(2, lines.size(), lines::toString);
+        assertTrue(lines.getLast().at("/reader/probes").asLong() > 0, lines::toString);
+    }
+
+    /** Returns the series that counts the member's successful Range calls. */
+    private static List<String> ranges(Actd member) {
+        var page = URI.create(member.clientUrls().getFirst() + "/metrics");
+        try {
+            return Resources.readLines(page.toURL(), StandardCharsets.UTF_8).stream()
+                    .filter(line -> line.startsWith("grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Range\""))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static RpcClient client(Actd member, String user) {
