@@ -91,7 +91,8 @@ public final class ApiServer {
             ActorSystem<?> system, MemberApi member, ApiConfig config, ApiMetrics metrics) {
         var passwords = new PasswordHasher(config.requests().auth().bcryptCost(), system);
         var listeners = config.extensions().callListeners();
-        return new RequestProcessor(system, member, config.requests(), passwords, metrics, listeners);
+        var externalTokens = config.extensions().externalTokens();
+        return new RequestProcessor(system, member, config.requests(), passwords, metrics, listeners, externalTokens);
     }
 
     /** Lets the handlers of extensions log where they are served, once the ports with these URLs are open. */

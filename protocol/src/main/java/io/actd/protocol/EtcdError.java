@@ -159,6 +159,12 @@ public enum EtcdError {
     // required authentication, only in actd
     AUTH_REQUIRED(190, 9, "actd: a member with --root-password-file serves only while authentication is enabled"),
 
+    // Tokens of an outside issuer.
+    ISSUER_UNAVAILABLE(220, 14, "actd: this member cannot fetch the keys of the token's issuer"),
+    STREAM_TOKEN_EXPIRED(221, 14, "actd: the token of this stream has expired: open it again with a new one"),
+    EXTERNAL_USERS_NOT_CAPABLE(222, 9, "actd: tokens of an outside issuer work only once all members are upgraded"),
+    EXTERNAL_USER_CONFLICT(223, 9, "actd: a user of the store cannot share its name with one of an outside issuer"),
+
     // standby clusters, only in actd
     STANDBY_READ_ONLY(180, 9, "actd: this cluster is a standby, and accepts no writes"),
     STANDBY_BEHIND(181, 14, "actd: this standby may lack changes of its source"),

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.primitives.Longs;
 import io.actd.actors.api.ReadApi;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.requests.Caller.Credentials;
 import io.actd.requests.scheduler.Client;
@@ -13,21 +14,28 @@ import io.actd.statemachine.auth.RevokedTokens;
 import io.actd.statemachine.auth.SimpleTokens;
 import io.actd.statemachine.operation.AuthInfo;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the user behind a caller's credentials, in the applied state (spec ). Thread-safe. */
-record Authenticator(ReadApi member, AuthConfig config) {
+/**
+ * Finds the user behind a caller's credentials, in the applied state (spec A-18 to A-24). Thread-safe.
+ *
+ * @param external null if the member accepts only its own tokens
+ */
+record Authenticator(
+        ReadApi member, AuthConfig config, @Nullable ExternalTokens external) {
     /** How long a token of StatusAuthenticate stays valid after its last use. */
     private static final Duration STATUS_TOKEN_TTL = Duration.ofMinutes(5);
 
     /** Returns the identity of the caller, or null if this member does not currently accept its token (spec A-19). */
-    private @Nullable AuthInfo find(Caller caller, AuthState auth) {
+    @Nullable
+    AuthInfo find(Caller caller, AuthState auth) {
         return switch (caller.credentials()) {
             case Credentials.Trusted(var user) ->
-                user.equals(AuthInfo.MEMBER) || user.equals(AuthInfo.ANONYMOUS)
-                        ? user
-                        : new AuthInfo(user.user(), auth.revision());
+                user.equals(AuthInfo.MEMBER) || user.equals(AuthInfo.ANONYMOUS) ? user : user.at(auth.revision());
             case Credentials.Presented presented -> {
                 if (!auth.enabled()) yield AuthInfo.ANONYMOUS;
                 if (presented.token != null) yield findBearer(caller, presented.token, auth);
@@ -39,6 +47,11 @@ record Authenticator(ReadApi member, AuthConfig config) {
 
     private @Nullable AuthInfo findBearer(Caller caller, String token, AuthState auth) {
         if (isStatusToken(token)) return findSimple(token, STATUS_TOKEN_TTL, auth);
+        if (externalVerdict(caller) instanceof ExternalTokens.Accepted accepted) {
+            return refusal(accepted, auth) == null
+                    ? new AuthInfo(accepted.user(), auth.revision(), accepted.roles())
+                    : null;
+        }
         if (config.tokens() instanceof TokenProvider.Simple(var ttl)) return findSimple(token, ttl, auth);
         var claims = claims(caller);
         return claims == null ? null : claims.identityIn(auth);
@@ -47,6 +60,39 @@ record Authenticator(ReadApi member, AuthConfig config) {
     private @Nullable AuthInfo findSimple(String token, Duration ttl, AuthState auth) {
         var user = SimpleTokens.of(member.state().current()).use(token, ttl);
         return user == null ? null : new AuthInfo(user, auth.revision());
+    }
+
+    /** Returns what the outside issuer's token is worth, or null unless the caller has one that is verified. */
+    private ExternalTokens.@Nullable Verdict externalVerdict(Caller caller) {
+        if (external == null || needsVerification(caller)) return null;
+        return caller.credentials() instanceof Credentials.Presented presented ? presented.externalVerdict : null;
+    }
+
+    /** Returns why a genuine token of an outside issuer identifies nobody now, or null if it does. */
+    private @Nullable EtcdError refusal(ExternalTokens.Accepted token, AuthState auth) {
+        var state = member.state().current();
+        if (state.clock().epochMillis() >= token.expiresAtMillis()
+                || RevokedTokens.of(state).containsId(token.revocationId())) {
+            return EtcdError.INVALID_AUTH_TOKEN;
+        }
+        if (!member.state().members().allows(Feature.EXTERNAL_USERS)) return EtcdError.EXTERNAL_USERS_NOT_CAPABLE;
+        return auth.user(token.user()) == null ? null : EtcdError.EXTERNAL_USER_CONFLICT;
+    }
+
+    /** Returns the outside issuer whose token identifies the caller, or null. */
+    @Nullable
+    String tokenIssuer(Caller caller) {
+        var auth = member.state().auth();
+        return auth.enabled()
+                        && externalVerdict(caller) instanceof ExternalTokens.Accepted accepted
+                        && refusal(accepted, auth) == null
+                ? accepted.issuer()
+                : null;
+    }
+
+    /** Returns the verifier to ask about a token, or null unless there is one and the token has the parts of a JWT. */
+    private @Nullable ExternalTokens externalFor(String token) {
+        return external != null && token.indexOf('.', token.indexOf('.') + 1) > 0 ? external : null;
     }
 
     private static boolean isStatusToken(@Nullable String token) {
@@ -70,25 +116,41 @@ record Authenticator(ReadApi member, AuthConfig config) {
      * on whether authentication is enabled, because that may change during the call.
      */
     boolean needsVerification(Caller caller) {
-        if (!(config.tokens() instanceof TokenProvider.Jwt jwt)
-                || !(caller.credentials() instanceof Credentials.Presented presented)
+        if (!(caller.credentials() instanceof Credentials.Presented presented)
                 || presented.token == null
                 || isStatusToken(presented.token)
-                || presented.verification != null) {
+                || presented.verification != null
+                || presented.externalVerdict != null) {
             return false;
         }
+        var issuer = externalFor(presented.token);
+        var accepted = issuer == null ? null : issuer.cached(presented.token);
+        if (accepted != null) {
+            presented.externalVerdict = accepted;
+            return false;
+        }
+        if (!(config.tokens() instanceof TokenProvider.Jwt jwt)) return issuer != null;
         var cached = jwt.cached(presented.token);
         if (cached != null) presented.verification = cached;
         return cached == null;
     }
 
-    /** Checks the signature of the caller's JWT. No other method does, so the others may run on an event loop. */
-    void verify(Caller caller) {
-        if (config.tokens() instanceof TokenProvider.Jwt jwt
-                && caller.credentials() instanceof Credentials.Presented presented
-                && presented.token != null) {
-            presented.verification = jwt.verify(presented.token);
+    /**
+     * Checks the signature of the caller's JWT. No other method does, so the others may run on an event loop. The
+     * member's own key comes first, so that its own tokens never wait for an outside issuer.
+     *
+     * @param pool continues the work after such a wait
+     */
+    CompletionStage<?> verify(Caller caller, Executor pool) {
+        if (caller.credentials() instanceof Credentials.Presented presented && presented.token != null) {
+            var own = config.tokens() instanceof TokenProvider.Jwt jwt ? jwt.verify(presented.token) : null;
+            var issuer = own != null && own.claims() != null ? null : externalFor(presented.token);
+            if (issuer != null) {
+                return issuer.verify(presented.token, pool).thenAccept(verdict -> presented.externalVerdict = verdict);
+            }
+            presented.verification = own;
         }
+        return CompletableFuture.completedFuture(null);
     }
 
     private static @Nullable String token(Caller caller) {
@@ -99,12 +161,18 @@ record Authenticator(ReadApi member, AuthConfig config) {
      * Returns the identity of the caller.
      *
      * @throws RequestException with {@code INVALID_AUTH_TOKEN}, or for a genuine JWT with {@code AUTH_OLD_REVISION}, as
-     *     etcd does on key access
+     *     etcd does on key access. The token of an outside issuer may have a more specific error
      */
     AuthInfo identify(Caller caller, AuthState auth) {
         var identity = find(caller, auth);
         if (identity != null) return identity;
-        throw new RequestException(claims(caller) == null ? EtcdError.INVALID_AUTH_TOKEN : EtcdError.AUTH_OLD_REVISION);
+        var error =
+                switch (externalVerdict(caller)) {
+                    case ExternalTokens.Accepted accepted -> refusal(accepted, auth);
+                    case ExternalTokens.Rejected rejected -> rejected.error();
+                    case null -> claims(caller) == null ? null : EtcdError.AUTH_OLD_REVISION;
+                };
+        throw new RequestException(error == null ? EtcdError.INVALID_AUTH_TOKEN : error);
     }
 
     /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */

@@ -324,6 +324,16 @@ public final class Call implements CallContext, Requester {
     }
 
     @Override
+    public @Nullable AuthInfo identity() {
+        return processor.authenticator.find(caller, member().state().auth());
+    }
+
+    @Override
+    public @Nullable String tokenIssuer() {
+        return processor.authenticator.tokenIssuer(root.caller);
+    }
+
+    @Override
     public Permissions permissions() {
         var checked = permissions;
         if (checked != null && checked.auth() == member().state().auth()) return checked;
@@ -351,8 +361,21 @@ public final class Call implements CallContext, Requester {
                 && !identity.user().isEmpty()) {
             root.client = new Client(Client.Kind.USER, identity.user());
             boolean mayLast = clientKind() == Operation.Kind.LOCK || root.operation instanceof StreamOperation;
-            if (mayLast && root.owner == null) root.owner = CallOwner.of(identity, presented, auth);
+            if (mayLast && root.owner == null) {
+                root.owner = CallOwner.of(identity, presented, auth);
+                if (presented.externalVerdict instanceof ExternalTokens.Accepted token) root.endWith(token);
+            }
         }
+    }
+
+    /**
+     * Ends an endless stream when its token expires, because no member learns that an outside issuer has dismissed a
+     * user. The error is one after which clients open the stream again.
+     */
+    private void endWith(ExternalTokens.Accepted token) {
+        if (!(operation instanceof StreamOperation stream) || !stream.isEndless()) return;
+        long remainingMillis = token.expiresAtMillis() - state().clock().epochMillis();
+        processor.failAfter(this, Duration.ofMillis(remainingMillis), EtcdError.STREAM_TOKEN_EXPIRED);
     }
 
     /**

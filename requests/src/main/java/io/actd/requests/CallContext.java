@@ -7,6 +7,7 @@ import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.requests.memory.ConnectionShare;
 import io.actd.requests.scheduler.Client;
+import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.RequestLimits;
@@ -41,6 +42,14 @@ public interface CallContext {
     /** Returns the user, or else the name in the certificate; null if there is neither, or if the token is invalid. */
     @Nullable
     String userName();
+
+    /** Returns who the caller is, without authorizing the operation; null if the token is invalid. */
+    @Nullable
+    AuthInfo identity();
+
+    /** Returns the outside issuer whose token identifies the client, such as its URL; null for any other client. */
+    @Nullable
+    String tokenIssuer();
 
     /**
      * Authorizes the operation, unless no user or role has changed since the last time, and returns the permissions.

@@ -137,9 +137,11 @@ final class CallSteps {
             return;
         }
         runOn(Work.VERIFY, () -> {
-            call.processor().authenticator.verify(call.caller());
-            call.identifyAgain();
-            admit();
+            var verified = call.processor().authenticator.verify(call.caller(), call.executor(Work.VERIFY));
+            after(verified, done -> {
+                call.identifyAgain();
+                admit();
+            });
         });
     }
 

@@ -123,6 +123,9 @@ public record Caller(
              */
             volatile TokenProvider.@Nullable Verification verification;
 
+            /** Like {@link #verification}, for a token of an outside issuer. */
+            volatile ExternalTokens.@Nullable Verdict externalVerdict;
+
             /**
              * Creates credentials that are not verified yet.
              *

@@ -12,7 +12,6 @@ import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.api.RequestHeader;
 import io.actd.requests.scheduler.LogAdmission;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.Commands;
@@ -152,10 +151,7 @@ final class Proposer {
             this.attempt = attempt;
             var user = call.permissions().identity();
             var built = InternalRaftRequest.newBuilder()
-                    .setHeader(RequestHeader.newBuilder()
-                            .setID(member.nextRequestId())
-                            .setUsername(user.user())
-                            .setAuthRevision(user.authRevision()))
+                    .setHeader(user.toHeader().setID(member.nextRequestId()))
                     .setUnixMillis(member.state().proposals().unixMillis());
             command.encode(built);
             if ((built.hasLeaseGrant() || built.hasPutOptions())

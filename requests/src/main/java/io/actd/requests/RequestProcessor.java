@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.actd.actors.api.Fitness;
@@ -37,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ExtensionApi
 public final class RequestProcessor {
+    /** Pekko's timers accept at most 248 days. */
+    private static final Duration MAX_DELAY = Duration.ofDays(100);
 
     private final ActorSystem<?> system;
     final MemberApi member;
@@ -62,6 +65,7 @@ public final class RequestProcessor {
      * Creates the processor of a member that has opened its store.
      *
      * @param listeners see the calls of clients, in this order
+     * @param externalTokens null if the member accepts only its own tokens
      */
     public RequestProcessor(
             ActorSystem<?> system,
@@ -69,7 +73,8 @@ public final class RequestProcessor {
             RequestSettings settings,
             Passwords passwords,
             RequestMetrics metrics,
-            List<CallListener> listeners) {
+            List<CallListener> listeners,
+            @Nullable ExternalTokens externalTokens) {
         this.system = system;
         this.member = member;
         this.settings = settings;
@@ -79,7 +84,7 @@ public final class RequestProcessor {
         this.memory = ClientMemory.of(member.memory());
         this.self = Caller.of(new Caller.Origin(null, memory.forConnection(), null), Caller.MEMBER.credentials());
         this.limits = new LimitReporter(metrics, member.state().current().clock());
-        this.authenticator = new Authenticator(member, settings.auth());
+        this.authenticator = new Authenticator(member, settings.auth(), externalTokens);
         this.scheduler = new Scheduler(system, member);
         this.proposer = new Proposer(member, settings, system.executionContext());
         this.failover = new Failover(member, settings.electionTimeout());
@@ -198,10 +203,16 @@ public final class RequestProcessor {
             return CompletableFuture.completedFuture(find.get());
         }
         var flow = new io.actd.requests.scheduler.Flow(Operation.Priority.NORMAL, client(caller), caller.connection());
-        return scheduler.submit(Requester.of(flow), Operation.Work.VERIFY, () -> {
-            authenticator.verify(caller);
-            return find.get();
-        });
+        var requester = Requester.of(flow);
+        var pool = scheduler.executor(requester, Operation.Work.VERIFY);
+        return scheduler
+                .submit(requester, Operation.Work.VERIFY, () -> authenticator.verify(caller, pool))
+                .thenCompose(verified -> verified.thenApply(done -> find.get()));
+    }
+
+    /** Returns what verifies the tokens of an outside issuer; null if the member accepts only its own. */
+    public @Nullable ExternalTokens externalTokens() {
+        return authenticator.external();
     }
 
     /** Returns whose share a caller uses. */
@@ -271,8 +282,13 @@ public final class RequestProcessor {
     /** Starts a timer that fails the call at its deadline, if it has one. */
     void failAtDeadline(Call call) {
         if (call.caller().deadlineNanos() == 0 || call.hasEnded()) return;
-        var remaining = Duration.ofNanos(Math.max(0, call.remainingNanos()));
-        Runnable expire = () -> call.fail(EtcdError.DEADLINE_EXCEEDED);
+        failAfter(call, Duration.ofNanos(call.remainingNanos()), EtcdError.DEADLINE_EXCEEDED);
+    }
+
+    /** Starts a timer that fails the call, unless it has ended by then. */
+    void failAfter(Call call, Duration delay, EtcdError error) {
+        var remaining = delay.isNegative() ? Duration.ZERO : Comparators.min(delay, MAX_DELAY);
+        Runnable expire = () -> call.fail(error);
         call.onClose(system.scheduler().scheduleOnce(remaining, expire, system.executionContext())::cancel);
     }
 

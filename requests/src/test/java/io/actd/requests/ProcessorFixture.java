@@ -93,6 +93,9 @@ abstract class ProcessorFixture {
     /** The member's {@code --nospace-exempt-prefixes}. */
     List<String> exemptPrefixes = List.of();
 
+    /** Verifies the tokens of an outside issuer; null for none. */
+    ExternalTokens externalTokens;
+
     MemberApi member;
     RequestProcessor processor;
 
@@ -193,7 +196,13 @@ abstract class ProcessorFixture {
                 new AuthConfig(new UnsignedTokens(), /* clientCertAuth= */ false, 4),
                 exemptPrefixes);
         processor = new RequestProcessor(
-                system, member, settings, /* passwords= */ null, new RequestMetrics() {}, List.of(new Listener()));
+                system,
+                member,
+                settings,
+                /* passwords= */ null,
+                new RequestMetrics() {},
+                List.of(new Listener()),
+                externalTokens);
     }
 
     Health ownReport() {

@@ -181,8 +181,7 @@ final class AppliedState implements State {
         // A retry needs no space, so a step may answer it during NOSPACE.
         boolean mayBeRetry = !entry.getClientRequestId().isEmpty();
         if (!mayBeRetry || alarm != EtcdError.NO_SPACE) RequestException.throwIfError(alarm);
-        var user =
-                new AuthInfo(entry.getHeader().getUsername(), entry.getHeader().getAuthRevision());
+        var user = AuthInfo.of(entry.getHeader());
         var caller = new AuthChecks(auth.current(), () -> user, leases, cluster, AuthChecks.Mode.FULL);
         if (auth.current().enabled()) command.authorize(caller, this);
         return caller;

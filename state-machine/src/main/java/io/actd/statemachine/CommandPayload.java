@@ -53,16 +53,20 @@ public final class CommandPayload implements Payload {
     private CommandPayload(byte[] bytes, InternalRaftRequest request) {
         this.bytes = bytes;
         this.requestId = request.hasHeader() ? request.getHeader().getID() : request.getID();
-        this.feature = Feature.of(request.getCommandCase());
+        this.feature = featureOf(request);
         this.request = bytes.length < LARGE_BYTES ? request : null;
+    }
+
+    /** An older member would overlook external roles, and deny what the others apply. */
+    private static Feature featureOf(InternalRaftRequest request) {
+        var ofCommand = Feature.of(request.getCommandCase());
+        boolean isExternal = request.getHeader().getExternalRolesCount() > 0;
+        return isExternal && ofCommand.level() < Feature.EXTERNAL_USERS.level() ? Feature.EXTERNAL_USERS : ofCommand;
     }
 
     /** Returns the header of a member's internal command, which has all permissions (spec A-27). */
     public static RequestHeader.Builder internalHeader(long requestId) {
-        return RequestHeader.newBuilder()
-                .setID(requestId)
-                .setUsername(AuthInfo.MEMBER.user())
-                .setAuthRevision(AuthInfo.MEMBER.authRevision());
+        return AuthInfo.MEMBER.toHeader().setID(requestId);
     }
 
     /** Encodes a request for the log. */

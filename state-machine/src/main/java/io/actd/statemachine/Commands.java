@@ -75,7 +75,7 @@ public final class Commands {
         var command = InternalRaftRequest.getDescriptor()
                 .findFieldByNumber(entry.getCommandCase().getNumber());
         return InternalRaftRequest.newBuilder()
-                .setHeader(entry.getHeader())
+                .setHeader(entry.getHeader().toBuilder().clearExternalRoles())
                 .setField(command, entry.getField(command))
                 .build()
                 .getSerializedSize();

@@ -11,6 +11,7 @@ import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.metrics.MetricRegistry;
 import io.actd.persistence.environment.Environment;
 import io.actd.requests.CallListener;
+import io.actd.requests.ExternalTokens;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what the extensions add to one member. Extensions call it only during {@link Extension#setUp}. Afterwards
@@ -57,6 +59,7 @@ public final class MemberSetup {
     private final Map<Class<?>, Object> provided = new HashMap<>();
 
     private MembershipController controller = MembershipController.NONE;
+    private @Nullable ExternalTokens externalTokens;
 
     private MemberSetup(Flags flags, MetricRegistry metrics, Environment environment) {
         this.flags = flags;
@@ -107,6 +110,11 @@ public final class MemberSetup {
     /** Observes the calls of clients. */
     public void addCallListener(CallListener listener) {
         callListeners.add(listener);
+    }
+
+    /** Accepts the tokens of an outside issuer besides the member's own. Only one extension may do that. */
+    public void setExternalTokens(ExternalTokens tokens) {
+        externalTokens = tokens;
     }
 
     /** Observes the events of the member's actors. */
@@ -190,7 +198,7 @@ public final class MemberSetup {
      * @throws IllegalArgumentException if two extensions have added the same method
      */
     public ApiExtensions forApi() {
-        return new ApiExtensions(RpcMethods.with(methods), callListeners, httpHandlers);
+        return new ApiExtensions(RpcMethods.with(methods), callListeners, httpHandlers, externalTokens);
     }
 
     /**

@@ -1,12 +1,14 @@
 package io.actd.extensions.logout;
 
 import com.google.protobuf.Message;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.TokenRevokeRequest;
 import io.actd.protocol.extension.LogoutRequest;
 import io.actd.protocol.extension.LogoutResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Caller;
+import io.actd.requests.ExternalTokens;
 import io.actd.requests.Procedure;
 import io.actd.requests.TokenProvider;
 import io.actd.statemachine.auth.RevokedTokens;
@@ -45,16 +47,36 @@ public record Logout(LogoutRequest request) implements Procedure, SimpleOperatio
 
     @Override
     public CompletionStage<? extends Message> execute(Call call) {
-        var revocation = revocation(call);
-        var revoked = revocation == null
-                ? CompletableFuture.completedFuture(null)
-                : call.executeAs(AuthInfo.ANONYMOUS, new TokenRevoke(revocation), Message.class);
+        var token = Objects.requireNonNull(new Caller.Credentials.Presented(request.getToken(), () -> null).token);
+        var own = revocation(token, call);
+        var external = call.processor().externalTokens();
+        var revoked = own != null || external == null
+                ? revoke(own, call)
+                : external.verify(token, call.executor(Work.VERIFY))
+                        .thenCompose(verdict -> revoke(revocation(verdict, call), call));
         return revoked.thenApply(done ->
                 LogoutResponse.newBuilder().setHeader(call.state().header()).build());
     }
 
-    private @Nullable TokenRevokeRequest revocation(Call call) {
-        var token = Objects.requireNonNull(new Caller.Credentials.Presented(request.getToken(), () -> null).token);
+    private static CompletionStage<Message> revoke(@Nullable TokenRevokeRequest revocation, Call call) {
+        return revocation == null
+                ? CompletableFuture.completedFuture(LogoutResponse.getDefaultInstance())
+                : call.executeAs(AuthInfo.ANONYMOUS, new TokenRevoke(revocation), Message.class);
+    }
+
+    /** Fails if the member cannot judge the token, because other members may go on accepting it. */
+    private static @Nullable TokenRevokeRequest revocation(ExternalTokens.Verdict verdict, Call call) {
+        EtcdError.ISSUER_UNAVAILABLE.throwIf(verdict.equals(new ExternalTokens.Rejected(EtcdError.ISSUER_UNAVAILABLE)));
+        if (!(verdict instanceof ExternalTokens.Accepted token)
+                || RevokedTokens.of(call.state()).containsId(token.revocationId())) return null;
+        return TokenRevokeRequest.newBuilder()
+                .setJwtId(token.revocationId())
+                .setExpiresUnixMillis(token.expiresAtMillis())
+                .setNowUnixMillis(call.state().clock().epochMillis())
+                .build();
+    }
+
+    private static @Nullable TokenRevokeRequest revocation(String token, Call call) {
         var revocation = TokenRevokeRequest.newBuilder();
         if (SimpleTokens.of(call.state()).contains(token)) {
             return revocation.setSimpleToken(token).build();

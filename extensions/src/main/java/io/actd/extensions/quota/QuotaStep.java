@@ -10,6 +10,7 @@ import io.actd.protocol.mvcc.Event;
 import io.actd.statemachine.ApplyStep;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Command.Effect;
 import io.actd.statemachine.operation.Operation.Result;
@@ -108,6 +109,6 @@ final class QuotaStep implements ApplyStep {
 
     private static @Nullable Tenant tenant(State state, InternalRaftRequest entry) {
         var quotas = QuotaTable.of(state);
-        return quotas.hasTenants() ? quotas.tenant(entry.getHeader().getUsername(), AuthState.of(state)) : null;
+        return quotas.hasTenants() ? quotas.tenant(AuthInfo.of(entry.getHeader()), AuthState.of(state)) : null;
     }
 }

@@ -17,6 +17,7 @@ import io.actd.statemachine.StateExtension;
 import io.actd.statemachine.Table;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.cluster.ClusterTable;
+import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.State;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -70,7 +71,7 @@ public final class QuotaTable implements Table, WriteListener {
     /**
      * Replaced after each change of a quota, so that no entry stays that another thread has computed during the change.
      */
-    private volatile Map<String, CachedUser> users = new ConcurrentHashMap<>();
+    private volatile Map<AuthInfo, CachedUser> users = new ConcurrentHashMap<>();
 
     private QuotaTable(StateExtension.Source source) {
         this.backend = source.backend();
@@ -136,8 +137,9 @@ public final class QuotaTable implements Table, WriteListener {
 
     /** Returns the user as a tenant, or null if the user is none or authentication is disabled. */
     @Nullable
-    Tenant tenant(String user, AuthState auth) {
+    Tenant tenant(AuthInfo caller, AuthState auth) {
         if (!auth.enabled()) return null;
+        var user = caller.at(0); // two tokens of an outside issuer may give the same user different roles
         var cache = users;
         var cached = cache.get(user);
         if (cached != null && cached.authRevision() == auth.revision()) return cached.tenant();

@@ -29,7 +29,7 @@ final class RoleLimits implements CallListener {
     private static @Nullable Tenant tenant(CallContext call) {
         var state = call.state();
         var quotas = QuotaTable.of(state);
-        var user = quotas.hasRoles() ? call.userName() : null;
+        var user = quotas.hasRoles() ? call.identity() : null;
         return user == null ? null : quotas.tenant(user, AuthState.of(state));
     }
 
@@ -56,7 +56,7 @@ final class RoleLimits implements CallListener {
         long now = call.state().clock().nanoTime();
         var used = rates.get(tenant.user());
         if (used == null) {
-            rates.keySet().removeIf(user -> call.member().state().auth().user(user) == null);
+            rates.values().removeIf(other -> other.isRested(now));
             used = rates.computeIfAbsent(tenant.user(), user -> new UserRates(now));
         }
         boolean writes = call.policy().idempotence() != Operation.Idempotence.READ_ONLY;

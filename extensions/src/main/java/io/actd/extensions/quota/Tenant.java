@@ -7,6 +7,7 @@ import io.actd.protocol.api.QuotaDefaults;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.extension.RoleQuota;
 import io.actd.statemachine.auth.AuthState;
+import io.actd.statemachine.operation.AuthInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -25,8 +26,8 @@ record Tenant(String user, long id, RoleQuota limits, long maxKeys) {
     private static final long SPARE_LEASES = 1000;
 
     /** Derives a tenant from the roles of a user. Returns null if the user is no tenant. */
-    static @Nullable Tenant of(String name, AuthState auth, QuotaTable quotas) {
-        var user = auth.user(name);
+    static @Nullable Tenant of(AuthInfo caller, AuthState auth, QuotaTable quotas) {
+        var user = auth.user(caller);
         if (user == null || user.getRolesList().contains(AuthState.ROOT)) return null;
         var roles = user.getRolesList().stream()
                 .map(quotas::role)
@@ -53,7 +54,8 @@ record Tenant(String user, long id, RoleQuota limits, long maxKeys) {
                 .setMaxWatches(lowest(roles, RoleQuota::getMaxWatches))
                 .setMaxLeases(lowest(roles, RoleQuota::getMaxLeases));
         long id = Hashing.sha256().hashBytes(user.getName().toByteArray()).asLong() | 1;
-        return new Tenant(name, id, limits.build(), maxKeys.values().stream().reduce(0L, LongMath::saturatedAdd));
+        return new Tenant(
+                caller.user(), id, limits.build(), maxKeys.values().stream().reduce(0L, LongMath::saturatedAdd));
     }
 
     private static long lowest(List<RoleQuota> roles, ToLongFunction<RoleQuota> limit) {

@@ -34,6 +34,9 @@ final class UserRates {
             List.of(requests, new TokenBucket("writes", RoleQuota::getMaxWritesPerSecond), bytes);
     private long refilledNanos;
 
+    /** How long after {@link #refilledNanos} all buckets are full again, at most. */
+    private double secondsToRest = 1;
+
     UserRates(long nowNanos) {
         this.refilledNanos = nowNanos;
     }
@@ -64,6 +67,13 @@ final class UserRates {
         for (var bucket : needed) {
             if (bucket.rate.applyAsLong(limits) > 0) bucket.taken += bucket == bytes ? requestBytes : 1;
         }
+        long byteRate = limits.getMaxWriteBytesPerSecond();
+        secondsToRest = byteRate == 0 ? 1 : Math.max(1, bytes.taken / byteRate);
         return null;
+    }
+
+    /** Returns whether all buckets are full again, so that forgetting them gives the user nothing. */
+    synchronized boolean isRested(long nowNanos) {
+        return (nowNanos - refilledNanos) / NANOS_PER_SECOND > secondsToRest;
     }
 }

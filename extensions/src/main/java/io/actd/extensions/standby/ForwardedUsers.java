@@ -48,6 +48,11 @@ final class ForwardedUsers {
      * @param mayWait whether the call may wait for changed users
      */
     CompletionStage<Sender> senderOf(CallContext call, SourceMember to, boolean mayWait) {
+        var identity = call.identity();
+        // The source may trust another issuer, or give its users other roles.
+        EtcdError.STANDBY_READ_ONLY.throwIf(
+                identity != null && identity.isExternal(),
+                "it cannot forward the call of a user of an outside issuer: stay on the source until the takeover");
         var token = sourceToken(call);
         if (token != null) return Stages.of(to.login().sender(token));
         if (!member.auth().enabled() || call.permissions().identity().user().isEmpty()) {

@@ -70,7 +70,10 @@ public interface AuthQuery extends Query, RootOperation {
 
         @Override
         public Result read(State state, Permissions caller) {
-            var roles = AuthState.of(state).requireUser(request.getName()).getRolesList();
+            var auth = AuthState.of(state);
+            var identity = caller.identity();
+            var own = identity.user().equals(request.getName()) ? identity.externalRoles() : null;
+            var roles = own != null ? own : auth.requireUser(request.getName()).getRolesList();
             return Result.of(
                     AuthUserGetResponse.newBuilder().setHeader(state.header()).addAllRoles(roles));
         }

@@ -64,6 +64,11 @@ public final class RevokedTokens {
         return !expiries.isEmpty() && expiries.containsKey(id(user, token));
     }
 
+    /** Returns whether the JWT with this {@link #id} is revoked. */
+    public boolean containsId(String id) {
+        return expiries.containsKey(id);
+    }
+
     /** Returns whether the user of the token with this ID is below the limit. */
     boolean hasRoomFor(String id, long nowMillis) {
         var user = id.substring(0, id.lastIndexOf('/') + 1);

@@ -1,8 +1,9 @@
 package io.actd.statemachine.operation;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import io.actd.protocol.ExtensionApi;
+import io.actd.protocol.api.RequestHeader;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The user on whose behalf a request is made.
@@ -25,5 +26,27 @@ public record AuthInfo(String user, long authRevision, @Nullable List<String> ex
     /** Creates the identity of a user of the store. */
     public AuthInfo(String user, long authRevision) {
         this(user, authRevision, null);
+    }
+
+    /** Returns the identity that the header of a log entry states. */
+    public static AuthInfo of(RequestHeader header) {
+        var roles = header.getExternalRolesCount() == 0 ? null : List.copyOf(header.getExternalRolesList());
+        return new AuthInfo(header.getUsername(), header.getAuthRevision(), roles);
+    }
+
+    /** Returns the header of a log entry that states this identity. It has no ID yet. */
+    public RequestHeader.Builder toHeader() {
+        var header = RequestHeader.newBuilder().setUsername(user).setAuthRevision(authRevision);
+        return externalRoles == null ? header : header.addAllExternalRoles(externalRoles);
+    }
+
+    /** Returns whether an outside issuer has authenticated the user. */
+    public boolean isExternal() {
+        return externalRoles != null;
+    }
+
+    /** Returns the same user at another auth revision. */
+    public AuthInfo at(long revision) {
+        return new AuthInfo(user, revision, externalRoles);
     }
 }

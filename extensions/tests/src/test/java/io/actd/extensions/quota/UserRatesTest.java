@@ -1,7 +1,9 @@
 package io.actd.extensions.quota;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.protocol.extension.RoleQuota;
 import java.time.Duration;
@@ -30,6 +32,14 @@ class UserRatesTest {
         assertEquals(exceeded("4 requests", 250), rates.tryAcquire(limits, false, 1, now));
         assertEquals(exceeded("2 writes", 500), rates.tryAcquire(limits, true, 1, now));
         assertNull(rates.tryAcquire(limits, true, 1, now + 500 * MILLI));
+    }
+
+    @Test
+    void userInDebt_isRestedOnlyOnceItIsPaid() {
+        assertNull(rates.tryAcquire(limits, true, 5000, 0));
+
+        assertFalse(rates.isRested(4999 * MILLI));
+        assertTrue(rates.isRested(5001 * MILLI));
     }
 
     @Test

@@ -74,7 +74,8 @@ public final class SimulatedServer {
                         if (!stream) unaryCalls.add(Objects.requireNonNullElse(clientApiVersion, "unknown"));
                     }
                 },
-                extensions.callListeners());
+                extensions.callListeners(),
+                extensions.externalTokens());
     }
 
     /** Returns the process of the member. */
