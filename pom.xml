@@ -91,6 +91,7 @@
     <!-- That of pekko-serialization-jackson, whose Scala module refuses any other minor version. -->
     <jackson.version>2.21.6</jackson.version>
     <jjwt.version>0.13.0</jjwt.version>
+    <nimbus.version>10.10</nimbus.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
     <!-- actd-junit5 is for JUnit 5 -->
@@ -430,6 +431,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
       </dependency>
       <dependency>
         <groupId>io.jsonwebtoken</groupId>

@@ -40,6 +40,10 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+    </dependency>
     <!-- Kubernetes objects are read from CBOR and shown as YAML. -->
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>

@@ -137,6 +137,16 @@ memory-mlock: bool
 metrics: string
 name: string
 nospace-exempt-prefixes: list
+oidc-algorithms: list
+oidc-audience: list
+oidc-ca-file: string
+oidc-clock-skew: duration
+oidc-issuer: string
+oidc-issuer-token-file: string
+oidc-jwks-url: string
+oidc-refresh-interval: duration
+oidc-roles-file: string
+oidc-user-claim: string
 peer-auto-tls: bool
 peer-cert-allowed-cn: list
 peer-cert-allowed-hostname: list

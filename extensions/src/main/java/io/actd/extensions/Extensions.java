@@ -8,6 +8,7 @@ import io.actd.extensions.doctor.DoctorExtension;
 import io.actd.extensions.inspection.InspectionExtension;
 import io.actd.extensions.logout.LogoutExtension;
 import io.actd.extensions.managed.ManagedExtension;
+import io.actd.extensions.oidc.OidcExtension;
 import io.actd.extensions.plainhttp.PlainHttpExtension;
 import io.actd.extensions.quota.QuotaExtension;
 import io.actd.extensions.registry.RegistryExtension;
@@ -34,6 +35,7 @@ public final class Extensions {
             new TimelineExtension(),
             new AuditExtension(),
             new RootUserExtension(),
+            new OidcExtension(),
 
             // These only serve clients.
             new BackupExtension(),

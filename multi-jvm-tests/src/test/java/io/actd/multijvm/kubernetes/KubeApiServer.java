@@ -49,7 +49,8 @@ public final class KubeApiServer implements AutoCloseable {
                 "--tls-private-key-file=" + directory.resolve("server.key"),
                 "--token-auth-file=" + directory.resolve("tokens.csv"),
                 "--authorization-mode=RBAC",
-                "--service-account-issuer=https://kubernetes.default.svc",
+                "--service-account-issuer=" + url(),
+                "--service-account-jwks-uri=" + url() + "/openid/v1/jwks",
                 "--service-account-key-file=" + directory.resolve("server.crt"),
                 "--service-account-signing-key-file=" + directory.resolve("server.key"),
                 "--disable-admission-plugins=StorageObjectInUseProtection")); // only a controller removes its
@@ -66,6 +67,11 @@ public final class KubeApiServer implements AutoCloseable {
             process.close();
             throw e;
         }
+    }
+
+    /** Returns the URL of the server, which is also the issuer of its tokens. */
+    public String url() {
+        return "https://127.0.0.1:" + port;
     }
 
     /** Runs a client such as kubectl or helm as an administrator, with this standard input. */

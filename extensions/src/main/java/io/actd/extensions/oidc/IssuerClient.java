@@ -1,0 +1,155 @@
+package io.actd.extensions.oidc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.CharMatcher;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.util.JSONObjectUtils;
+import io.actd.extensions.api.SavedText;
+import io.actd.protocol.Pem;
+import io.actd.protocol.TlsException;
+import io.actd.protocol.x509.CaTrustManager;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.text.ParseException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+/**
+ * Fetches the issuer's keys. Each fetch reads the CA file and the token file again, because both are rotated. It
+ * follows no redirect. The retriever of Nimbus does, and has no limit on the time of a whole response.
+ */
+record IssuerClient(OidcSettings settings) {
+    static final int MAX_RESPONSE_BYTES = 256 << 10;
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    private static final String DISCOVERY_PATH = "/.well-known/openid-configuration";
+    private static final int HTTPS_PORT = 443;
+
+    /**
+     * Returns the public keys that the issuer publishes now. Blocking I/O.
+     *
+     * @throws IOException with a message for the operator
+     */
+    JWKSet fetchKeys() throws IOException, InterruptedException {
+        var http = HttpClient.newBuilder()
+                .sslContext(tls())
+                .version(HttpClient.Version.HTTP_1_1)
+                .build();
+        try {
+            var url = settings.jwksUrl() != null ? settings.jwksUrl() : discover(http);
+            return JWKSet.parse(get(http, url)).toPublicJWKSet();
+        } catch (ParseException e) {
+            throw new IOException("the issuer's response is malformed: " + e.getMessage(), e);
+        } finally {
+            http.shutdownNow();
+        }
+    }
+
+    /** Returns the URL of the keys (OpenID Connect Discovery 1.0, §4). */
+    private URI discover(HttpClient http) throws IOException, InterruptedException, ParseException {
+        var url = URI.create(CharMatcher.is('/').trimTrailingFrom(settings.issuer()) + DISCOVERY_PATH);
+        var document = JSONObjectUtils.parse(get(http, url));
+        var issuer = JSONObjectUtils.getString(document, "issuer");
+        if (!settings.issuer().equals(issuer)) {
+            throw new IOException(url + " names the issuer " + issuer + ", which differs from --" + OidcSettings.ISSUER);
+        }
+        try {
+            var keys = String.valueOf(JSONObjectUtils.getString(document, "jwks_uri"));
+            return OidcSettings.httpsUrl("the jwks_uri of " + url, keys);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private String get(HttpClient http, URI url) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(url).header("Accept", "application/json, application/jwk-set+json");
+        var tokenFile = isNamedByOperator(url) ? settings.issuerTokenFile() : null;
+        if (tokenFile != null) request.header("Authorization", "Bearer " + readToken(tokenFile));
+        var body = BodyHandlers.limiting(BodyHandlers.ofString(UTF_8), MAX_RESPONSE_BYTES);
+        try {
+            var response = http.sendAsync(request.build(), body).get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            int status = response.statusCode();
+            if (status == HttpURLConnection.HTTP_OK) return response.body();
+            throw new IOException(url + " responds with status " + status + advice(url, status));
+        } catch (ExecutionException e) {
+            throw new IOException("cannot fetch " + url + ": " + e.getCause(), e);
+        } catch (TimeoutException e) {
+            throw new IOException(url + " does not respond within " + REQUEST_TIMEOUT.toSeconds() + " seconds", e);
+        }
+    }
+
+    /** The member's token must not go to a server that only a discovery document has named. */
+    private boolean isNamedByOperator(URI url) {
+        var issuer = URI.create(settings.issuer());
+        return url.equals(settings.jwksUrl())
+                || (url.getHost().equalsIgnoreCase(issuer.getHost()) && port(url) == port(issuer));
+    }
+
+    private static int port(URI url) {
+        return url.getPort() < 0 ? HTTPS_PORT : url.getPort();
+    }
+
+    private String advice(URI url, int status) {
+        if (status != HttpURLConnection.HTTP_UNAUTHORIZED && status != HttpURLConnection.HTTP_FORBIDDEN) return "";
+        return isNamedByOperator(url)
+                ? ": it needs a valid token in --" + OidcSettings.ISSUER_TOKEN_FILE
+                : ": it is not the issuer's server, so it gets a token only if --" + OidcSettings.JWKS_URL + " names it";
+    }
+
+    /**
+     * Returns the token in a file. Blocking I/O.
+     *
+     * @throws IOException with a message for the operator, which does not show the content
+     */
+    static String readToken(Path file) throws IOException {
+        var problem = "cannot use --" + OidcSettings.ISSUER_TOKEN_FILE + " " + file + ": ";
+        String token;
+        try {
+            token = SavedText.read(file).strip();
+        } catch (IOException e) {
+            throw new IOException(problem + e, e);
+        }
+        if (token.isEmpty() || !CharMatcher.inRange('!', '~').matchesAllOf(token)) {
+            throw new IOException(problem + "it must hold one token");
+        }
+        return token;
+    }
+
+    /**
+     * Returns the certificates in a CA file. Blocking I/O.
+     *
+     * @throws IOException with a message for the operator
+     */
+    static List<X509Certificate> readAuthorities(Path file) throws IOException {
+        try {
+            return Pem.certificates(file);
+        } catch (TlsException e) {
+            throw new IOException("cannot use --" + OidcSettings.CA_FILE + ": " + e.getMessage(), e);
+        }
+    }
+
+    private SSLContext tls() throws IOException {
+        var caFile = settings.caFile();
+        var trust = new CaTrustManager(caFile == null ? List.of() : readAuthorities(caFile));
+        try {
+            var context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {trust}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot set up TLS: " + e.getMessage(), e);
+        }
+    }
+}
