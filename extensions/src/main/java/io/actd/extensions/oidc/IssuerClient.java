@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.CharMatcher;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.actd.extensions.api.SavedText;
 import io.actd.protocol.Pem;
 import io.actd.protocol.TlsException;
+import io.actd.protocol.TokenFile;
 import io.actd.protocol.x509.CaTrustManager;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -116,16 +117,12 @@ record IssuerClient(OidcSettings settings) {
      */
     static String readToken(Path file) throws IOException {
         var problem = "cannot use --" + OidcSettings.ISSUER_TOKEN_FILE + " " + file + ": ";
-        String token;
+        if (!Files.isRegularFile(file)) throw new IOException(problem + "there is no such regular file");
         try {
-            token = SavedText.read(file).strip();
+            return new TokenFile(file).read();
         } catch (IOException e) {
             throw new IOException(problem + e, e);
         }
-        if (token.isEmpty() || !CharMatcher.inRange('!', '~').matchesAllOf(token)) {
-            throw new IOException(problem + "it must hold one token");
-        }
-        return token;
     }
 
     /**
