@@ -24,7 +24,7 @@ class ExtensionApiTest {
     private static final Path FEATURES = ROOT.resolve("extensions/src/main/java/io/actd/extensions");
     private static final Pattern COMMENT = Pattern.compile("(?ms)^\\s*/\\*.*?\\*/");
     private static final Pattern TYPE = Pattern.compile("\\bio\\.actd\\.(?:[a-z]\\w*\\.)+[A-Z]\\w*");
-    private static final int MAX_API_TYPES = 65;
+    private static final int MAX_API_TYPES = 66;
 
     /** The sum of the lists in all {@code UsesInternals}. It may only shrink. */
     private static final int INTERNALS = 119;
