@@ -81,6 +81,7 @@
     <dnsjava.version>3.7.1</dnsjava.version>
     <aws.sdk.version>2.61.10</aws.sdk.version>
     <java.diff.utils.version>4.18</java.diff.utils.version>
+    <jagged.version>1.0.0</jagged.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>

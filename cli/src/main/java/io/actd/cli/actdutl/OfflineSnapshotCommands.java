@@ -4,7 +4,9 @@ import io.actd.extensions.api.restore.NewMemberOptions;
 import io.actd.extensions.api.restore.Restorer;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.DecryptOptions;
 import io.actd.extensions.api.tool.LocalCommand;
+import io.actd.extensions.api.tool.TempDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,10 +33,15 @@ final class OfflineSnapshotCommands extends CommandGroup {
         @Parameters(paramLabel = "FILE", arity = "0..*", description = "a snapshot, or member/snap/db of etcd")
         List<Path> files = List.of();
 
+        @Mixin
+        DecryptOptions decryption = new DecryptOptions();
+
         @Override
         protected void run() throws IOException {
             var file = onlyFile("snapshot status", files);
-            print(SnapshotStatus.of(file).text(format()));
+            try (var directory = new TempDirectory()) {
+                print(SnapshotStatus.of(decryption.plainFile(file, directory)).text(format()));
+            }
         }
     }
 
@@ -60,6 +67,9 @@ final class OfflineSnapshotCommands extends CommandGroup {
         List<Path> files = List.of();
 
         @Mixin
+        DecryptOptions decryption = new DecryptOptions();
+
+        @Mixin
         NewMemberOptions member = new NewMemberOptions();
 
         @Option(
@@ -73,8 +83,11 @@ final class OfflineSnapshotCommands extends CommandGroup {
         @Override
         protected void run() throws IOException {
             var file = onlyFile("snapshot restore", files);
-            printError(member.restore(
-                    file.toString(), file, !skipHashCheck, Restorer.ChangeSource.NONE, this::printWarning));
+            try (var directory = new TempDirectory()) {
+                var plain = decryption.plainFile(file, directory);
+                printError(member.restore(
+                        file.toString(), plain, !skipHashCheck, Restorer.ChangeSource.NONE, this::printWarning));
+            }
         }
     }
 }

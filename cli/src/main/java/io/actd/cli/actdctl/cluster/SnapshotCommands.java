@@ -4,15 +4,18 @@ import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.api.tool.EncryptOptions;
 import io.actd.extensions.api.tool.SnapshotSaver;
 import io.actd.grpc.client.RpcException;
 import io.actd.persistence.environment.SystemDisk;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 @Command(
         name = "snapshot",
@@ -28,6 +31,9 @@ public final class SnapshotCommands extends CommandGroup {
         private static final int NOT_SAVED = 5;
         private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
+        @Mixin
+        EncryptOptions encryption = new EncryptOptions();
+
         @Override
         protected void run() {
             requireArgs(1, 1, "snapshot save expects one argument <filename>");
@@ -38,9 +44,12 @@ public final class SnapshotCommands extends CommandGroup {
             }
             var file = Path.of(args.getFirst()).toAbsolutePath();
             var part = file.resolveSibling(file.getFileName() + ".part");
+            var keys = encryption.keys();
             try {
-                var version = SnapshotSaver.save(
-                        client(), part, flags().timeoutOr(NO_TIMEOUT).toNanos());
+                long nanos = flags().timeoutOr(NO_TIMEOUT).toNanos();
+                var version = keys == null
+                        ? SnapshotSaver.save(client(), part, nanos)
+                        : SnapshotSaver.saveEncrypted(client(), part, nanos, keys, OutputStream.nullOutputStream());
                 Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
                 new SystemDisk().syncDirectory(file.resolveSibling("."));
                 println("Snapshot saved at " + args.getFirst());

@@ -1,6 +1,7 @@
 package io.actd.extensions.api.restore;
 
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.TempDirectory;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
@@ -13,6 +14,8 @@ import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.restore.StoreBuilder;
 import io.actd.statemachine.restore.WalTail;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -20,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a data directory under a temporary name, and renames it once it is complete and durable. Closing the builder
- * earlier removes it. The next attempt removes any files that a killed process has left.
+ * earlier removes it, and so does a signal that ends the JVM. The next attempt removes any files that a killed process
+ * has left.
  */
 public final class DataDirBuilder implements AutoCloseable {
     public static final Environment ENVIRONMENT = new Environment(
@@ -36,6 +40,8 @@ public final class DataDirBuilder implements AutoCloseable {
     private final Path dataDir;
     private final Path tempDir;
     private final @Nullable Path walDir;
+    private final Thread cleanup = new Thread(this::abort);
+    private boolean aborted;
     private boolean restored;
     private boolean finished;
 
@@ -64,6 +70,7 @@ public final class DataDirBuilder implements AutoCloseable {
         var created = new DataDirBuilder(dataDir, walDir);
         created.deleteTempFiles();
         disk.createDirectories(created.snapDir());
+        Runtime.getRuntime().addShutdownHook(created.cleanup);
         return created;
     }
 
@@ -88,8 +95,9 @@ public final class DataDirBuilder implements AutoCloseable {
      * @param snapshotMetadata the last entry that the store has applied
      * @param incarnation the cluster incarnation; null if the directory is for etcd
      */
-    public void finish(SnapshotMetadata snapshotMetadata, WalTail log, @Nullable Incarnation incarnation)
+    public synchronized void finish(SnapshotMetadata snapshotMetadata, WalTail log, @Nullable Incarnation incarnation)
             throws IOException {
+        if (aborted) throw new InterruptedIOException("interrupted");
         var disk = ENVIRONMENT.disk();
         var defaultWal = tempDir.resolve("member").resolve("wal");
         var newWal = walDir == null ? defaultWal : tempPath(walDir);
@@ -116,8 +124,23 @@ public final class DataDirBuilder implements AutoCloseable {
         if (walDir != null) ENVIRONMENT.disk().delete(tempPath(walDir));
     }
 
+    /** The store may come from an encrypted backup, so no part of it may stay behind. */
+    private synchronized void abort() {
+        aborted = true;
+        try {
+            if (!finished) TempDirectory.deleteInUse(tempDir);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         if (!finished) deleteTempFiles();
+        try {
+            Runtime.getRuntime().removeShutdownHook(cleanup);
+        } catch (IllegalStateException e) {
+            // the JVM is exiting
+        }
     }
 }

@@ -6,6 +6,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.primitives.UnsignedBytes;
 import io.actd.extensions.Extensions;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.PrivateKeys;
 import io.actd.extensions.api.tool.ProgressBar;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltFile;
@@ -68,6 +69,7 @@ public record StoreFile(Path path, BoltFile file) implements Closeable {
             throw CommandException.error(
                     path + " is a directory: specify a snapshot, or the file member/snap/db of etcd");
         }
+        if (PrivateKeys.isEncrypted(path)) throw PrivateKeys.required(path.toString());
         var start = HexFormat.of()
                 .formatHex(MoreFiles.asByteSource(path).slice(0, 512).read());
         for (var format : PACKED.entrySet()) {

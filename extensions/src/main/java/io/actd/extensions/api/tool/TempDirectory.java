@@ -5,6 +5,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * A directory that only its owner can read. It is created on first use, and deleted on closing or when the JVM exits.
  */
 public final class TempDirectory implements AutoCloseable {
+    private static final int DELETE_ATTEMPTS = 10;
+
     private final Path parent;
     private final Thread cleanup = new Thread(this::delete);
     private @Nullable Path path;
@@ -27,18 +30,34 @@ public final class TempDirectory implements AutoCloseable {
 
     public synchronized Path path() throws IOException {
         if (path == null) {
-            path = Files.createTempDirectory(parent, "actd-backup-");
-            Runtime.getRuntime().addShutdownHook(cleanup);
+            Runtime.getRuntime().addShutdownHook(cleanup); // throws if the JVM is exiting
+            try {
+                path = Files.createTempDirectory(parent, "actd-backup-");
+            } catch (IOException e) {
+                close();
+                throw e;
+            }
         }
         return path;
     }
 
     private synchronized void delete() {
         try {
-            if (path != null) MoreFiles.deleteRecursively(path, RecursiveDeleteOption.ALLOW_INSECURE);
+            if (path != null) deleteInUse(path);
             path = null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Deletes a directory, if it exists. After a signal, other threads still create and delete files in it. */
+    public static void deleteInUse(Path directory) throws IOException {
+        for (int attempt = 1; Files.exists(directory, LinkOption.NOFOLLOW_LINKS); attempt++) {
+            try {
+                MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+            } catch (IOException e) {
+                if (attempt >= DELETE_ATTEMPTS) throw e;
+            }
         }
     }
 

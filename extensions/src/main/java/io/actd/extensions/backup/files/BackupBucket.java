@@ -65,9 +65,14 @@ public final class BackupBucket implements Backup {
     }
 
     @Override
+    public byte[] manifest() throws IOException {
+        return store.read(Manifest.NAME, Manifest.MAX_BYTES);
+    }
+
+    @Override
     public Path fetch(Path file) throws IOException {
         var local = downloads.path().resolve(file);
-        (name(file).endsWith(".db") ? snapshots : changes).load(local, bytes(file));
+        (BackupDirectory.isSnapshot(file) ? snapshots : changes).load(local, bytes(file));
         return local;
     }
 

@@ -1,7 +1,10 @@
 package io.actd.extensions.backup.files;
 
+import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.PublicKeys;
+import io.actd.persistence.environment.Platform;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -17,7 +20,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The directory of a backup. The package comment explains the names of its files. */
 public record BackupDirectory(Path path) implements Backup {
@@ -76,6 +83,28 @@ public record BackupDirectory(Path path) implements Backup {
     }
 
     @Override
+    public byte[] manifest() throws IOException {
+        var file = path.resolve(Manifest.NAME);
+        if (!Files.exists(file)) return new byte[0];
+        return MoreFiles.asByteSource(file).slice(0, Manifest.MAX_BYTES).read();
+    }
+
+    /** Adds the new files of an encrypted backup to its manifest. Does nothing in a plain one. */
+    public void updateManifest() throws IOException {
+        changeManifest(Manifest::with);
+    }
+
+    private void changeManifest(BiFunction<Manifest, List<Path>, Manifest> change) throws IOException {
+        var files = BackupSeries.files(series());
+        if (files.stream().noneMatch(EncryptedNames::isEncrypted)) return;
+        var next = change.apply(Manifest.parse(manifest(), this), files);
+        var part = Files.write(path.resolve(Manifest.NAME + ChangeFile.PART), next.bytes());
+        sync(part);
+        Files.move(part, path.resolve(Manifest.NAME), StandardCopyOption.ATOMIC_MOVE);
+        sync(path);
+    }
+
+    @Override
     public Path fetch(Path file) {
         return file;
     }
@@ -93,7 +122,12 @@ public record BackupDirectory(Path path) implements Backup {
         var parts = name.split("/", -1);
         return parts.length == 2
                 && SERIES.matcher(parts[0]).matches()
-                && FILE.matcher(parts[1]).matches();
+                && FILE.matcher(EncryptedNames.plain(parts[1])).matches();
+    }
+
+    /** Whether a file of a series is a snapshot. */
+    static boolean isSnapshot(Path file) {
+        return EncryptedNames.plain(file.getFileName().toString()).endsWith(".db");
     }
 
     /** Describes a series by the names of its directory and its files. */
@@ -102,7 +136,7 @@ public record BackupDirectory(Path path) implements Backup {
         var snapshots = new ArrayList<SavedSnapshot>();
         var changes = new ArrayList<ChangeFile>();
         for (var file : files) {
-            var name = FILE.matcher(file.getFileName().toString());
+            var name = FILE.matcher(EncryptedNames.plain(file.getFileName().toString()));
             if (!name.matches()) continue;
             var time = TIME.parse(name.group(1), Instant::from);
             long revision = Long.parseLong(name.group(2));
@@ -132,46 +166,78 @@ public record BackupDirectory(Path path) implements Backup {
         return new BackupSeries(this, directory, startTime, List.of(), List.of());
     }
 
-    /** Creates a change file in the series. The caller must close the writer. */
+    /** Creates a plain change file in the series. The caller must close the writer. */
     public static ChangeWriter createChangeFile(BackupSeries series, Instant now, long firstRevision)
             throws IOException {
+        return createChangeFile(series, now, firstRevision, null);
+    }
+
+    /** Creates a change file that is encrypted to these keys, or plain if they are null. */
+    public static ChangeWriter createChangeFile(
+            BackupSeries series, Instant now, long firstRevision, @Nullable PublicKeys keys) throws IOException {
         var time = now.truncatedTo(ChronoUnit.SECONDS);
         var earlier = parse(series.backup(), series.directory(), list(series.directory()))
                 .changes();
         if (!earlier.isEmpty() && earlier.getLast().time().isAfter(time)) {
             time = earlier.getLast().time();
         }
-        var same = "-r" + firstRevision + ".changes";
+        var taken =
+                earlier.stream().map(file -> EncryptedNames.stem(file.path())).collect(Collectors.toSet());
         // If the server failed immediately, a file without changes already has this name.
-        while (Files.exists(series.directory().resolve(TIME.format(time) + same))) time = time.plusSeconds(1);
-        var part = series.directory().resolve(TIME.format(time) + same + ChangeFile.PART);
-        return ChangeWriter.create(new ChangeFile(part, time, firstRevision, false));
+        while (taken.contains(stem(time, firstRevision))) time = time.plusSeconds(1);
+        var stem = stem(time, firstRevision);
+        var name = keys == null ? stem + ".changes" + ChangeFile.PART : EncryptedNames.journal(stem, keys);
+        var file = new ChangeFile(series.directory().resolve(name), time, firstRevision, false);
+        return keys == null ? ChangeWriter.create(file) : ChangeWriter.create(file, keys);
+    }
+
+    private static String stem(Instant time, long revision) {
+        return TIME.format(time) + "-r" + revision;
+    }
+
+    /** Creates a file that only its owner can read. */
+    static FileChannel createFile(Path file) throws IOException {
+        var options = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
+        return FileChannel.open(file, options, Platform.ownerOnlyFile());
     }
 
     public Path tempSnapshot() {
         return path.resolve("snapshot" + ChangeFile.PART);
     }
 
-    /** Renames the complete and durable {@link #tempSnapshot} into the series, and returns its new path. */
-    public Path addSnapshot(BackupSeries series, Instant time, long revision) throws IOException {
-        var name = TIME.format(time) + "-r" + revision + ".db";
+    /**
+     * Renames the complete and durable {@link #tempSnapshot} into the series, and returns its new path.
+     *
+     * @param keys those to which it is encrypted; null if it is plain
+     */
+    public Path addSnapshot(BackupSeries series, Instant time, long revision, @Nullable PublicKeys keys)
+            throws IOException {
+        var stem = stem(time, revision);
+        var name = keys == null ? stem + ".db" : EncryptedNames.snapshot(stem, keys);
         Files.move(tempSnapshot(), series.directory().resolve(name), StandardCopyOption.ATOMIC_MOVE);
         sync(series.directory());
         return series.directory().resolve(name);
     }
 
-    /** Recovers after a killed process: deletes its partial snapshot and finishes its change files. */
-    public void recoverUnfinished() throws IOException {
+    /**
+     * Recovers after a killed process: deletes its partial snapshot and finishes its change files.
+     *
+     * @param keys null if, and only if, the backup is plain
+     */
+    public void recoverUnfinished(@Nullable PublicKeys keys) throws IOException {
         Files.deleteIfExists(tempSnapshot());
         for (var one : series()) {
             for (var file : one.changes()) {
-                if (!file.isFinished()) ChangeWriter.recoverUnfinished(file);
+                if (file.isFinished()) continue;
+                if (keys == null) ChangeWriter.recoverUnfinished(file);
+                else EncryptedChangeOutput.recover(file.path(), keys);
             }
         }
     }
 
     /** Deletes the files, and any series that become empty. */
     public void delete(List<Path> files) throws IOException {
+        changeManifest((manifest, all) -> manifest.without(files, all));
         for (var file : files) Files.deleteIfExists(file);
         for (var one : series()) {
             if (one.snapshots().isEmpty()

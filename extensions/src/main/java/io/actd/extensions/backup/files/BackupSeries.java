@@ -1,9 +1,17 @@
 package io.actd.extensions.backup.files;
 
+import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.PrivateKeys;
+import io.actd.extensions.api.tool.PublicKeys;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,16 +86,88 @@ public record BackupSeries(
 
     /** Returns the cluster ID of the last change file, as {@link Backup#cluster} does. */
     static String cluster(List<BackupSeries> all) throws IOException {
-        try (var last = all.isEmpty() ? null : all.getLast().readLast()) {
-            return last == null || last.clusterId() == 0 ? "" : Long.toHexString(last.clusterId());
+        var extent = all.isEmpty() ? Extent.NONE : all.getLast().extent();
+        return extent.clusterId == 0 ? "" : Long.toHexString(extent.clusterId);
+    }
+
+    /** Returns the change files in order, and the snapshots, of each series. */
+    static List<Path> files(List<BackupSeries> all) {
+        return all.stream()
+                .flatMap(each -> Stream.concat(
+                        each.changes.stream().map(ChangeFile::path),
+                        each.snapshots.stream().map(SavedSnapshot::path)))
+                .toList();
+    }
+
+    /**
+     * Refuses to add plain files to encrypted ones, or the other way round.
+     *
+     * @param keys those of the writer; null if it does not encrypt
+     * @throws CommandException if a file is of the other kind
+     */
+    public static void requireSameKind(List<BackupSeries> all, @Nullable PublicKeys keys, String location) {
+        if (files(all).stream().allMatch(file -> EncryptedNames.isEncrypted(file) == (keys != null))) return;
+        throw CommandException.error(
+                keys == null
+                        ? location + " has an encrypted backup: pass --encrypt-to, or use another location"
+                        : location + " has a backup that is not encrypted: give the encrypted one another location");
+    }
+
+    /** Throws {@link CommandException} if the series is encrypted, and the backup was opened without keys. */
+    public void requireReadable() {
+        if (backup instanceof DecryptingBackup) return;
+        if (files(List.of(this)).stream().anyMatch(EncryptedNames::isEncrypted)) {
+            throw PrivateKeys.required(backup.toString());
+        }
+    }
+
+    /** Whether no file is encrypted to other keys than these. */
+    public boolean hasOnly(PublicKeys keys) {
+        return files(List.of(this)).stream()
+                .flatMap(file -> EncryptedNames.keysId(file).stream())
+                .allMatch(keys.id()::equals);
+    }
+
+    /** Returns where the log ends, if the last change file is encrypted and has a record. It needs no key. */
+    public Optional<LogEnd> encryptedEnd() throws IOException {
+        if (changes.isEmpty() || !changes.getLast().isEncrypted()) return Optional.empty();
+        var last = changes.getLast();
+        if (last.isFinished()) return EncryptedNames.end(last.path());
+        var path = backup.fetch(last.path());
+        try {
+            var journal = Journal.parse(Files.readAllBytes(path)).requireIntact(path);
+            return Optional.ofNullable(journal.end());
+        } catch (NoSuchFileException e) {
+            // The recorder has finished the file since it was listed.
+            return EncryptedNames.end(EncryptedNames.findFinished(path).orElseThrow(() -> e));
+        }
+    }
+
+    /**
+     * How far the change files reach. Each component is 0 if it is not known.
+     *
+     * @param revision the highest revision that they are known to include
+     * @param millis the time of the last record, since the epoch
+     */
+    public record Extent(long clusterId, long revision, long millis) {
+        private static final Extent NONE = new Extent(0, 0, 0);
+    }
+
+    /** Returns how far the change files reach. It needs no key. */
+    public Extent extent() throws IOException {
+        if (changes.isEmpty()) return Extent.NONE;
+        if (changes.getLast().isEncrypted()) {
+            var end = encryptedEnd().orElse(LogEnd.before(changes.getLast()));
+            return new Extent(end.clusterId(), end.revision(), end.millis());
+        }
+        try (var reader = Objects.requireNonNull(readLast())) {
+            return new Extent(reader.clusterId(), reader.revision(), reader.millis());
         }
     }
 
     /** Returns the highest revision that the change files are known to include; 0 if there are none. */
     public long lastRevision() throws IOException {
-        try (var reader = readLast()) {
-            return reader == null ? 0 : reader.revision();
-        }
+        return extent().revision;
     }
 
     /**

@@ -12,12 +12,18 @@ import java.time.Instant;
  */
 public record ChangeFile(Path path, Instant time, long firstRevision, boolean isFinished) {
     static final String PART = ".part";
+    /** The size at which a file is finished. */
+    static final long FULL_BYTES = 32 << 20;
+
+    public boolean isEncrypted() {
+        return EncryptedNames.isEncrypted(path);
+    }
 
     ChangeFile at(Path copy) {
         return new ChangeFile(copy, time, firstRevision, isFinished);
     }
 
-    /** This file under its final name. */
+    /** This plain file under its final name. */
     ChangeFile finished() {
         var name = path.getFileName().toString();
         return new ChangeFile(

@@ -134,9 +134,14 @@ final class ObjectStore implements AutoCloseable {
 
     /** Returns the content of a small object; empty if it does not exist. */
     byte[] read(String name) throws IOException {
+        return read(name, 1 << 20);
+    }
+
+    /** Returns at most this many bytes from the start of an object; none if it does not exist. */
+    byte[] read(String name, int maxBytes) throws IOException {
         return call("read", name, () -> {
             try {
-                return readPart(name, 0, 1 << 20);
+                return readPart(name, 0, maxBytes);
             } catch (NoSuchKeyException e) {
                 return new byte[0];
             }

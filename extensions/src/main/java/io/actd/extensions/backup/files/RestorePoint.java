@@ -69,6 +69,8 @@ public record RestorePoint(
             throw CommandException.error(
                     "there is no backup in \"" + backup + "\": pass the location that \"backup run\" writes to");
         }
+        all.forEach(BackupSeries::requireReadable);
+        if (pointInTime == null && seriesName == null) requireEnd(backup);
         var found =
                 switch (pointInTime) {
                     case null -> last(all);
@@ -83,6 +85,16 @@ public record RestorePoint(
                 pointInTime == null
                         ? backup + " has no snapshot yet"
                         : "cannot restore that point in time: \"backup list " + backup + "\" lists the available ones");
+    }
+
+    /** Without this check, an earlier state would pass for the latest one. */
+    private static void requireEnd(Backup backup) throws IOException {
+        if (!(backup instanceof DecryptingBackup)) return;
+        for (var loss : backup.losses()) {
+            if (!loss.isAtEnd()) continue;
+            throw CommandException.error("cannot tell the latest state of " + backup + ": " + loss.text()
+                    + ". Name a revision or a time that \"backup list " + backup + "\" shows");
+        }
     }
 
     private static BackupSeries named(Backup backup, String name) throws IOException {

@@ -1,6 +1,7 @@
 package io.actd.extensions.backup.files;
 
 import com.google.protobuf.Message;
+import io.actd.extensions.api.tool.PrivateKeys;
 import io.actd.extensions.backup.AppliedLog;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
@@ -60,8 +61,14 @@ public final class SeriesReader implements AutoCloseable {
                         + " is lost");
             }
             recordsOfFile = 0;
-            file = new ChangeReader(following.at(backup.fetch(following.path())));
+            file = open(following);
         }
+    }
+
+    private ChangeReader open(ChangeFile listed) throws IOException {
+        if (backup instanceof DecryptingBackup decrypting) return decrypting.read(listed);
+        if (listed.isEncrypted()) throw PrivateKeys.required(backup.toString());
+        return ChangeReader.open(listed.at(backup.fetch(listed.path())));
     }
 
     private void onPage(ReadLogResponse page) throws IOException {

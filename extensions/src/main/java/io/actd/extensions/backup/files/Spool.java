@@ -24,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A local backup directory whose finished files are moved to a bucket. Of the uploaded files it keeps the last change
@@ -46,6 +48,8 @@ public final class Spool implements Closeable {
     private final BackupDirectory directory;
     private final Path writerFile;
     private boolean connected;
+    /** That of the bucket, once an encrypted file has been uploaded. */
+    private @Nullable Manifest manifest;
     /** The files that were both here and in the bucket at the start. */
     private final Set<Path> uploadedBefore = ConcurrentHashMap.newKeySet();
 
@@ -65,6 +69,11 @@ public final class Spool implements Closeable {
     /** Returns the local directory, which the caller must lock. */
     public BackupDirectory directory() {
         return directory;
+    }
+
+    /** Returns the series in the bucket. */
+    public List<BackupSeries> uploadedSeries() throws IOException {
+        return bucket.series();
     }
 
     /** Whether {@link #takeOver} has yet to succeed. */
@@ -164,9 +173,21 @@ public final class Spool implements Closeable {
      */
     public void upload(Path file) throws IOException {
         connect();
-        if (uploadedBefore.remove(file)) return;
-        requireWriter();
-        store.upload(BackupBucket.name(file), MoreFiles.asByteSource(file));
+        if (!uploadedBefore.remove(file)) {
+            requireWriter();
+            store.upload(BackupBucket.name(file), MoreFiles.asByteSource(file));
+        }
+        if (EncryptedNames.isEncrypted(file)) changeManifest(current -> current.with(List.of(file)));
+    }
+
+    /** An earlier run may have ended between an upload and this change, so the first one also adds what is there. */
+    private synchronized void changeManifest(UnaryOperator<Manifest> change) throws IOException {
+        var current = manifest != null
+                ? manifest
+                : Manifest.parse(bucket.manifest(), bucket).with(BackupSeries.files(bucket.series()));
+        var next = change.apply(current);
+        store.upload(Manifest.NAME, ByteSource.wrap(next.bytes()));
+        manifest = next;
     }
 
     /** Deletes an uploaded file from the spool, with its directory if that becomes empty. A later file must exist. */
@@ -186,7 +207,11 @@ public final class Spool implements Closeable {
         var all = bucket.series();
         if (all.isEmpty() || all.getLast().snapshots().isEmpty()) return; // the previous series is still needed
         requireWriter();
-        for (var file : retention.expiredFiles(all, Instant.now())) store.delete(BackupBucket.name(file));
+        var expired = retention.expiredFiles(all, Instant.now());
+        if (expired.stream().anyMatch(EncryptedNames::isEncrypted)) {
+            changeManifest(current -> current.without(expired, BackupSeries.files(all)));
+        }
+        for (var file : expired) store.delete(BackupBucket.name(file));
     }
 
     @Override

@@ -26,6 +26,23 @@
  *
  * <p>actd 0.1.0 and 0.2.0 wrote two more types. Type 1 is a {@code WatchResponse} of a watch of all keys, and type 3
  * the {@code LeaseTimeToLiveResponse} for a lease that a later event uses. They count only in a series without a log.
+ *
+ * <p>In an encrypted backup, each of these files is the content of an encrypted one. {@code KEYS} identifies the public
+ * keys, and {@code END} is a {@link io.actd.extensions.backup.files.LogEnd}.
+ *
+ * <pre>
+ *   DIR/manifest                                       the files that must exist
+ *   DIR/20261220T104207Z/
+ *       20261220T104207Z-r121.kKEYS.END.changes.age    changes, or the journal of a killed process
+ *       20261220T104212Z-r130.kKEYS.db.age             a snapshot
+ *       20261220T114207Z-r5231.kKEYS.journal           still being written, or left by a killed process
+ *       changes.part                                   the encrypted file that will replace the journal
+ *
+ *   journal = "actdjnl1" frame*
+ *   frame   = endBytes:u32 messageBytes:u32 crc:u32 END message crc:u32
+ * </pre>
+ *
+ * <p>The {@code message} of a frame is one encrypted {@code record}. Each {@code crc} covers the frame up to there.
  */
 @NullMarked
 package io.actd.extensions.backup.files;

@@ -4,6 +4,7 @@ import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandGroup;
 import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.api.tool.EncryptOptions;
 import io.actd.extensions.api.tool.GoText;
 import io.actd.extensions.api.tool.SizeParser;
 import io.actd.extensions.backup.files.Backup;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -94,6 +96,9 @@ public final class BackupCommands extends CommandGroup {
                         "for s3://, recording pauses while this much awaits its upload (default ${DEFAULT-VALUE})")
         String spoolBytes = "1GiB";
 
+        @Mixin
+        EncryptOptions encryption = new EncryptOptions();
+
         private BackupDestination destination(String location) {
             var policy = retention.isEmpty() ? null : RetentionPolicy.parse(retention);
             if (!Backup.isUrl(location)) return new BackupDestination.Local(Path.of(location), policy);
@@ -119,11 +124,12 @@ public final class BackupCommands extends CommandGroup {
         @Override
         protected void run() {
             requireArgs(1, 1, "backup run needs one argument: a directory or s3://BUCKET/PREFIX");
+            var keys = encryption.keys();
             var recorder = new BackupRecorder(
                     flags().settings(),
                     destination(args.getFirst()),
                     GoText.duration("snapshot-every", snapshotEvery),
-                    new BackupRecorder.Options(keepsRetrying, followsRestore),
+                    new BackupRecorder.Options(keepsRetrying, followsRestore, keys),
                     ClientCommand::printError);
             var metrics = metricsAddress.isEmpty() ? null : recorder.metrics().serve(metricsAddress);
             var running = Thread.currentThread();

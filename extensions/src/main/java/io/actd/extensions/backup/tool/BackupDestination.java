@@ -31,6 +31,11 @@ interface BackupDestination extends Closeable {
         return false;
     }
 
+    /** Returns the series that the destination has stored. */
+    default List<BackupSeries> storedSeries() throws IOException {
+        return directory().series();
+    }
+
     /** See {@link io.actd.extensions.backup.files.Spool#takeOver}. */
     default void takeOver(long clusterId, Predicate<List<BackupSeries>> mayContinue) throws IOException {}
 
@@ -39,6 +44,9 @@ interface BackupDestination extends Closeable {
 
     /** The current change file has got changes, or the server's confirmation that there are none. */
     void onProgress();
+
+    /** A change file has been created, and has its first record. */
+    default void onChangeFileBegun() throws IOException {}
 
     default void onChangeFile(Path finished) throws IOException {}
 
@@ -77,12 +85,23 @@ interface BackupDestination extends Closeable {
         }
 
         @Override
+        public void start() throws IOException {
+            directory.updateManifest();
+        }
+
+        @Override
+        public void onChangeFileBegun() throws IOException {
+            directory.updateManifest();
+        }
+
+        @Override
         public void onProgress() {
             metrics.recordProgress(Instant.now());
         }
 
         @Override
         public void onSnapshot(SavedSnapshot snapshot) throws IOException {
+            directory.updateManifest();
             metrics.recordProgress(snapshot.time());
             if (retention != null) directory.delete(retention.expiredFiles(directory.series(), Instant.now()));
         }

@@ -3,6 +3,7 @@ package io.actd.extensions.backup.tool;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.PublicKeys;
 import io.actd.extensions.backup.files.BackupDirectory;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.ChangeRecord;
@@ -35,10 +36,17 @@ final class BackupRecorder {
      *     cluster is refused
      * @param followsRestore whether to accept another cluster ID from a cluster that was restored after the backup's
      *     last file began
+     * @param keys those to which all files are encrypted; null for a plain backup
      */
-    record Options(boolean keepsRetrying, boolean followsRestore) {}
+    record Options(
+            boolean keepsRetrying,
+            boolean followsRestore,
+            @Nullable PublicKeys keys) {
+        Options(boolean keepsRetrying, boolean followsRestore) {
+            this(keepsRetrying, followsRestore, null);
+        }
+    }
 
-    private static final long MAX_FILE_BYTES = 32 << 20;
     /**
      * The pause after a page with entries. It lets entries accumulate, so that a busy member does not serve a call for
      * each.
@@ -93,7 +101,7 @@ final class BackupRecorder {
         this.destination = destination;
         this.backup = destination.directory();
         this.log = log;
-        this.snapshots = new BackupSnapshotter(settings, destination, snapshotEvery, log);
+        this.snapshots = new BackupSnapshotter(settings, destination, snapshotEvery, options.keys(), log);
     }
 
     BackupMetrics metrics() {
@@ -149,6 +157,7 @@ final class BackupRecorder {
             if (stopped) return false;
             try (var client = new RpcClient(settings)) {
                 var header = currentHeader(client);
+                BackupSeries.requireSameKind(destination.storedSeries(), options.keys(), destination.toString());
                 destination.takeOver(header.getClusterId(), saved -> mayContinue(saved, header));
             } catch (RpcException | RpcClient.AuthenticationException | CommandException e) {
                 prepareRetry(e);
@@ -180,11 +189,32 @@ final class BackupRecorder {
     }
 
     private void resume() throws IOException {
-        backup.recoverUnfinished();
+        var keys = options.keys();
+        BackupSeries.requireSameKind(backup.series(), keys, destination.toString());
+        backup.recoverUnfinished(keys);
         clusterId = backup.clusterId();
         var all = backup.series();
         if (all.isEmpty()) return;
-        var last = all.getLast();
+        if (keys == null) resumePlain(all.getLast());
+        else resumeEncrypted(all.getLast(), keys);
+    }
+
+    /** Other keys begin a new series, so that they alone can restore the latest state. */
+    private void resumeEncrypted(BackupSeries last, PublicKeys keys) throws IOException {
+        last.encryptedEnd().ifPresent(end -> {
+            clusterId = end.clusterId();
+            lastMillis = end.millis();
+            entries = LogFetcher.after(end);
+        });
+        if (last.hasOnly(keys)) {
+            series = last;
+            snapshots.resume(last);
+        } else {
+            log.accept("the public keys have changed; starting a new series with a snapshot");
+        }
+    }
+
+    private void resumePlain(BackupSeries last) throws IOException {
         try (var reader = last.readLast()) {
             if (reader != null && reader.clusterId() == 0) {
                 // The previous run was killed while it began this file, which does not say where the backup ends.
@@ -197,7 +227,7 @@ final class BackupRecorder {
                 lastMillis = reader.millis();
                 var page = reader.lastLogPage();
                 if (page == null) return; // a series of watch events cannot be continued with a log
-                entries = new LogFetcher(page, reader.lastEntry(), reader.revision());
+                entries = LogFetcher.after(page, reader.lastEntry(), reader.revision());
             }
         }
         series = last;
@@ -206,8 +236,7 @@ final class BackupRecorder {
 
     private boolean isFileDue() {
         return file != null
-                && (file.bytes() >= MAX_FILE_BYTES
-                        || now() - fileMillis >= destination.maxFileAge().toMillis());
+                && (file.isFull() || now() - fileMillis >= destination.maxFileAge().toMillis());
     }
 
     private void finishFile() throws IOException {
@@ -293,8 +322,9 @@ final class BackupRecorder {
         if (file == null) {
             fileMillis = now();
             file = BackupDirectory.createChangeFile(
-                    Objects.requireNonNull(series), Instant.ofEpochMilli(fileMillis), revision + 1);
+                    Objects.requireNonNull(series), Instant.ofEpochMilli(fileMillis), revision + 1, options.keys());
             append(position);
+            destination.onChangeFileBegun();
         }
         boolean hasEntries = page.getEntriesCount() > 0;
         if (hasEntries || confirmed || from.revision() > revision) append(page);

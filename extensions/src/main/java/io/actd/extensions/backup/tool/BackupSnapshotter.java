@@ -1,8 +1,10 @@
 package io.actd.extensions.backup.tool;
 
 import com.google.protobuf.Message;
+import io.actd.extensions.api.restore.ScratchSnapshot;
 import io.actd.extensions.api.restore.StoreFile;
 import io.actd.extensions.api.tool.CommandRunner;
+import io.actd.extensions.api.tool.PublicKeys;
 import io.actd.extensions.api.tool.SnapshotSaver;
 import io.actd.extensions.backup.files.BackupDirectory;
 import io.actd.extensions.backup.files.BackupSeries;
@@ -16,6 +18,7 @@ import io.actd.protocol.api.MaintenanceGrpc;
 import io.grpc.Status.Code;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -54,6 +57,7 @@ final class BackupSnapshotter {
     private final BackupDirectory backup;
     private final Duration snapshotEvery;
     private final BackupDestination destination;
+    private final @Nullable PublicKeys keys;
     private final Consumer<String> log;
     private @Nullable BackupSeries series;
     /** The next snapshot of the series must have at least this revision. */
@@ -63,9 +67,17 @@ final class BackupSnapshotter {
     private Instant snapshotDue = Instant.MAX;
     private @Nullable FutureTask<Download> running;
 
-    /** @param snapshotEvery zero to take only the first snapshot of each series */
+    /**
+     * @param snapshotEvery zero to take only the first snapshot of each series
+     * @param keys null to save plain snapshots
+     */
     BackupSnapshotter(
-            RpcClient.Settings settings, BackupDestination destination, Duration snapshotEvery, Consumer<String> log) {
+            RpcClient.Settings settings,
+            BackupDestination destination,
+            Duration snapshotEvery,
+            @Nullable PublicKeys keys,
+            Consumer<String> log) {
+        this.keys = keys;
         this.settings = settings;
         this.destination = destination;
         this.backup = destination.directory();
@@ -147,12 +159,23 @@ final class BackupSnapshotter {
         var part = backup.tempSnapshot();
         try (var client = new RpcClient(settings)) {
             BackupRecorder.currentHeader(client); // so that the snapshot includes all files that ended before its time
-            SnapshotSaver.save(client, part, CHUNK_TIMEOUT.toNanos());
-            long revision = StoreFile.verify(part);
+            long revision = save(client, part);
             return new Download(to, time, revision, hash(revision));
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(part);
             throw e;
+        }
+    }
+
+    /** Saves and verifies a snapshot, and returns its revision. */
+    private long save(RpcClient client, Path part) throws IOException {
+        if (keys == null) {
+            SnapshotSaver.save(client, part, CHUNK_TIMEOUT.toNanos());
+            return StoreFile.verify(part);
+        }
+        try (var copy = new ScratchSnapshot(part.resolveSibling("scratch.part"))) {
+            SnapshotSaver.saveEncrypted(client, part, CHUNK_TIMEOUT.toNanos(), keys, copy);
+            return copy.verify();
         }
     }
 
@@ -174,7 +197,7 @@ final class BackupSnapshotter {
             return;
         }
         long bytes = Files.size(backup.tempSnapshot());
-        var file = backup.addSnapshot(snapshot.series, snapshot.time, snapshot.revision);
+        var file = backup.addSnapshot(snapshot.series, snapshot.time, snapshot.revision, keys);
         minRevision = snapshot.revision;
         hasSnapshot = true;
         if (snapshot.hash != null) records.append(snapshot.hash);

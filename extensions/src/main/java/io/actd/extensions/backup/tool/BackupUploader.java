@@ -88,6 +88,11 @@ final class BackupUploader implements BackupDestination {
     }
 
     @Override
+    public List<BackupSeries> storedSeries() throws IOException {
+        return spool.uploadedSeries();
+    }
+
+    @Override
     public void takeOver(long clusterId, Predicate<List<BackupSeries>> mayContinue) throws IOException {
         spool.takeOver(clusterId, mayContinue);
     }

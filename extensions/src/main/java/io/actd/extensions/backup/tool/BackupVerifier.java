@@ -35,7 +35,12 @@ final class BackupVerifier {
 
     /** Returns a summary, or throws {@link CommandException} if the backup has problems. */
     String check(Backup backup) throws IOException {
+        for (var loss : backup.losses()) {
+            errors.accept(loss.text());
+            problems++;
+        }
         var all = backup.series();
+        all.forEach(BackupSeries::requireReadable);
         if (all.isEmpty()) throw CommandException.error(backup + " holds no backup of \"actdctl backup run\"");
         for (var series : all) check(series);
         if (problems > 0) throw CommandException.error(problems + " problems in " + backup);

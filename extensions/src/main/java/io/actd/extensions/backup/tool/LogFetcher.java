@@ -1,30 +1,43 @@
 package io.actd.extensions.backup.tool;
 
 import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.files.LogEnd;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.grpc.Status.Code;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches a cluster's log entries for one series of a backup, without gaps, from any member. Not thread-safe. */
 final class LogFetcher {
     private ReadLogResponse last;
-    private ReadLogResponse.@Nullable Entry lastEntry;
+    private @Nullable Predicate<ReadLogResponse.Entry> isLastEntry;
     private long revision;
 
     /**
      * Continues after a page.
      *
-     * @param lastEntry the entry with which the saved log ends, if it is known
+     * @param isLastEntry recognizes the entry with which the saved log ends, if it is known
      * @param revision a revision that the saved log includes
      */
-    LogFetcher(ReadLogResponse last, ReadLogResponse.@Nullable Entry lastEntry, long revision) {
+    private LogFetcher(ReadLogResponse last, @Nullable Predicate<ReadLogResponse.Entry> isLastEntry, long revision) {
         this.last = last;
-        this.lastEntry = lastEntry;
+        this.isLastEntry = isLastEntry;
         this.revision = revision;
+    }
+
+    /** Continues after the last page of a plain backup, and its last entry if that is known. */
+    static LogFetcher after(ReadLogResponse page, ReadLogResponse.@Nullable Entry lastEntry, long revision) {
+        return new LogFetcher(page, lastEntry == null ? null : lastEntry::equals, revision);
+    }
+
+    /** Continues where an encrypted backup ends. */
+    static LogFetcher after(LogEnd end) {
+        long mark = end.entryMark();
+        return new LogFetcher(end.page(), mark == 0 ? null : entry -> LogEnd.mark(entry) == mark, end.revision());
     }
 
     /** Starts at the end of the server's log. Returns null if the server does not serve its log, like etcd. */
@@ -65,10 +78,10 @@ final class LogFetcher {
      * directories.
      */
     void requireSameLog(RpcClient client) throws HistoryGapException {
-        if (lastEntry == null) return;
+        if (isLastEntry == null) return;
         long index = AppliedLog.lastIndex(last);
         var page = read(client, ReadLogRequest.newBuilder().setAfterIndex(index - 1));
-        if (page.getEntriesCount() > 0 && !page.getEntries(0).equals(lastEntry)) {
+        if (page.getEntriesCount() > 0 && !isLastEntry.test(page.getEntries(0))) {
             throw new HistoryGapException("log entry " + index + " has changed: the store was restored");
         }
     }
@@ -84,7 +97,7 @@ final class LogFetcher {
             throw new HistoryGapException("the server does not have the log entries after " + index);
         }
         last = page;
-        if (page.getEntriesCount() > 0) lastEntry = page.getEntriesList().getLast();
+        if (page.getEntriesCount() > 0) isLastEntry = page.getEntriesList().getLast()::equals;
         revision = Math.max(revision, page.getAppliedRevision());
         return page;
     }

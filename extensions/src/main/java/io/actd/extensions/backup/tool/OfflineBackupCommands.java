@@ -2,6 +2,7 @@ package io.actd.extensions.backup.tool;
 
 import io.actd.extensions.api.restore.NewMemberOptions;
 import io.actd.extensions.api.tool.CommandGroup;
+import io.actd.extensions.api.tool.DecryptOptions;
 import io.actd.extensions.api.tool.LocalCommand;
 import io.actd.extensions.api.tool.PointInTime;
 import io.actd.extensions.api.tool.Table;
@@ -36,11 +37,14 @@ public final class OfflineBackupCommands extends CommandGroup {
         @Nullable
         String location;
 
+        @Mixin
+        DecryptOptions decryption = new DecryptOptions();
+
         abstract void run(Backup backup) throws IOException;
 
         @Override
         protected final void run() throws IOException {
-            try (var backup = Backup.open(Objects.requireNonNull(location), this::printError)) {
+            try (var backup = Backup.open(Objects.requireNonNull(location), decryption.keys(), this::printError)) {
                 run(backup);
             }
         }
@@ -135,7 +139,11 @@ public final class OfflineBackupCommands extends CommandGroup {
         @Override
         void run(Backup backup) throws IOException {
             var spans = new ArrayList<Span>();
-            for (var series : backup.series()) add(series, spans);
+            var all = backup.series();
+            // The list needs no key. If one is passed, a wrong one must not seem to work.
+            if (decryption.isSet() && !all.isEmpty()) requireKey(all.getLast());
+            for (var series : all) add(series, spans);
+            for (var loss : backup.losses()) printWarning(loss.text());
             if (spans.isEmpty()) {
                 printError("No backup found in " + backup + ". \"actdctl backup run\" creates one.");
                 if (format().equals("simple") || format().equals("table")) return;
@@ -148,6 +156,14 @@ public final class OfflineBackupCommands extends CommandGroup {
                     spans.stream().map(Span::json).collect(Collectors.joining(",", "[", "]")),
                     spans.stream().map(Span::json).collect(Collectors.joining("\n", "", "\n")),
                     table.toString()));
+        }
+
+        private static void requireKey(BackupSeries series) throws IOException {
+            try (var last = series.readLast()) {
+                if (last == null && !series.snapshots().isEmpty()) {
+                    series.fetch(series.snapshots().getLast());
+                }
+            }
         }
 
         private static void add(BackupSeries series, List<Span> spans) throws IOException {
@@ -168,10 +184,9 @@ public final class OfflineBackupCommands extends CommandGroup {
             for (var snapshot : series.snapshots()) {
                 if (snapshot.revision() >= revision) bytes += series.backup().bytes(snapshot.path());
             }
-            try (var last = Objects.requireNonNull(series.readLast())) {
-                var to = Instant.ofEpochMilli(Math.max(from.toEpochMilli() + 1, last.millis()));
-                return new Span(from, to, revision, Math.max(revision, last.revision()), bytes, series.name());
-            }
+            var extent = series.extent();
+            var to = Instant.ofEpochMilli(Math.max(from.toEpochMilli() + 1, extent.millis()));
+            return new Span(from, to, revision, Math.max(revision, extent.revision()), bytes, series.name());
         }
     }
 }

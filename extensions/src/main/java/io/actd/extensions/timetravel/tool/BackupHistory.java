@@ -6,6 +6,7 @@ import io.actd.extensions.api.tool.ClientCommand.Range;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.extensions.api.tool.PointInTime;
+import io.actd.extensions.api.tool.PrivateKeys;
 import io.actd.extensions.backup.files.Backup;
 import io.actd.extensions.backup.files.RestorePoint;
 import io.actd.extensions.backup.tool.BackupState;
@@ -37,9 +38,12 @@ public final class BackupHistory implements History {
         T run() throws IOException;
     }
 
-    /** @param series the only series to read; null for all */
-    public BackupHistory(String location, @Nullable String series) {
-        this.backup = reading(() -> Backup.open(location, ClientCommand::printError));
+    /**
+     * @param series the only series to read; null for all
+     * @param keys null for a plain backup
+     */
+    public BackupHistory(String location, @Nullable String series, @Nullable PrivateKeys keys) {
+        this.backup = reading(() -> Backup.open(location, keys, ClientCommand::printError));
         this.series = series;
     }
 

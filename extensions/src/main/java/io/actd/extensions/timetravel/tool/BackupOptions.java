@@ -2,7 +2,9 @@ package io.actd.extensions.timetravel.tool;
 
 import io.actd.extensions.api.tool.ClientCommand;
 import io.actd.extensions.api.tool.CommandException;
+import io.actd.extensions.api.tool.DecryptOptions;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options with which a command reads the past from a continuous backup. */
@@ -24,10 +26,14 @@ public final class BackupOptions {
     @Nullable
     String series;
 
+    @Mixin
+    DecryptOptions decryption = new DecryptOptions();
+
     /** Returns the backup, or else the history of the cluster. */
     public History open(ClientCommand command) {
-        if (location != null) return new BackupHistory(location, series);
+        if (location != null) return new BackupHistory(location, series, decryption.keys());
         if (series != null) throw CommandException.badArguments("`--series` requires `--backup`");
+        if (decryption.isSet()) throw CommandException.badArguments("`--decrypt-with` requires `--backup`");
         return new ClusterHistory(command);
     }
 }

@@ -56,7 +56,7 @@ class ChangeFileTest {
     @Test
     void fileName_encodesTimeRevisionAndState() throws IOException {
         assertEquals(directory.resolve("20261220T104207Z/20261220T104207Z-r7.changes.part"), file().path());
-        backup.recoverUnfinished();
+        backup.recoverUnfinished(null);
         assertEquals(
                 new ChangeFile(directory.resolve("20261220T104207Z/20261220T104207Z-r7.changes"), BEGUN, 7, true),
                 file());
@@ -65,7 +65,7 @@ class ChangeFileTest {
     @Test
     void fileThatIsFinishedMeanwhile_isStillRead() throws IOException {
         var listed = backup.series().getFirst();
-        backup.recoverUnfinished();
+        backup.recoverUnfinished(null);
         assertEquals(11, listed.lastRevision());
     }
 
@@ -78,19 +78,19 @@ class ChangeFileTest {
             Files.write(part, Arrays.copyOf(whole, length));
             int records = (length - ChangeRecord.MAGIC.length) / record;
             assertEquals(6 + records, lastRevision());
-            backup.recoverUnfinished();
+            backup.recoverUnfinished(null);
             assertTrue(file().isFinished());
             assertEquals(6 + records, lastRevision());
             Files.delete(file().path());
         }
         Files.write(part, Arrays.copyOf(whole, 3));
-        backup.recoverUnfinished();
+        backup.recoverUnfinished(null);
         assertEquals(0, backup.series().getFirst().changes().size());
     }
 
     @Test
     void finishedFileTruncatedOrCorrupt_isRejected() throws IOException {
-        backup.recoverUnfinished();
+        backup.recoverUnfinished(null);
         var path = file().path();
         var whole = Files.readAllBytes(path);
         for (int at = 0; at < whole.length; at++) {
@@ -119,7 +119,7 @@ class ChangeFileTest {
             path = file.finish(0);
         }
         assertEquals(noise.length, (double) Files.size(path), 1000);
-        try (var reader = new ChangeReader(new ChangeFile(path, BEGUN, 1, true))) {
+        try (var reader = ChangeReader.open(new ChangeFile(path, BEGUN, 1, true))) {
             for (var record : records) assertEquals(record, reader.next());
         }
     }
@@ -134,7 +134,7 @@ class ChangeFileTest {
 
     @Test
     void filesOfOneSecond_sortInTheOrderOfTheirCreation() throws IOException {
-        backup.recoverUnfinished();
+        backup.recoverUnfinished(null);
         for (long revision : new long[] {12, 12, 13}) {
             try (var file = BackupDirectory.createChangeFile(backup.series().getFirst(), BEGUN, revision)) {
                 file.finish(0);

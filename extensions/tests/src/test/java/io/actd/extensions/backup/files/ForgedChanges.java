@@ -52,7 +52,7 @@ public final class ForgedChanges {
         for (var series : new BackupDirectory(backup).series()) {
             for (var file : series.changes()) {
                 var name = file.path().resolveSibling(file.path().getFileName() + ChangeFile.PART);
-                try (var reader = new ChangeReader(file);
+                try (var reader = ChangeReader.open(file);
                         var forged = ChangeWriter.create(new ChangeFile(name, file.time(), 0, false))) {
                     for (var record = reader.next(); record != null; record = reader.next()) {
                         var changed = change.apply(record.message());

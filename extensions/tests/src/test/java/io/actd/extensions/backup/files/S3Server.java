@@ -78,6 +78,11 @@ public final class S3Server implements AutoCloseable {
         configure(url(), USER);
     }
 
+    /** Deletes an object of the bucket. */
+    public void delete(String key) {
+        client.deleteObject(request -> request.bucket(BUCKET).key(key));
+    }
+
     private List<String> command(Kind kind, Path directory) throws IOException {
         var line =
                 switch (kind) {
