@@ -58,7 +58,7 @@ final class AuthToken {
         return file == null ? login != null : !file.read().equals(token);
     }
 
-    /** Reports that the server rejected {@code token}. If it is still the cached token, the next call gets a new one. */
+    /** Reports that the server rejected {@code token}. If it is still cached, the next call gets a new one. */
     synchronized void invalidate(String token) {
         if (file != null) file.read();
         if (current != null && current.isDone() && !current.isCompletedExceptionally()) {

@@ -5,7 +5,7 @@
  *
  * <pre>{@code
  * Store, AsyncStore ─▶ StoreCalls ─▶ Call ─▶ Endpoint         one request, retried across the endpoints
- *        │                            └─ AuthToken            logs in or reads the token file, and again when the token expires
+ *        │                            └─ AuthToken            logs in or reads the token file, and renews the token
  *        ├─▶ WatchMultiplexer ─▶ WatchState ─▶ WatchListener  all watches share one stream, which is reopened
  *        └─▶ Session                                          a lease that is kept alive
  * }</pre>
