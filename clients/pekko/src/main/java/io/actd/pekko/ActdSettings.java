@@ -26,9 +26,9 @@ record ActdSettings(String clientPath, Settings client, String prefix, String se
     private static final String ENDPOINTS_EXAMPLE = "\"http://10.0.0.1:2379,http://10.0.0.2:2379\"";
     private static final String PREFIX_EXAMPLE = "\"orders/\"";
     private static final String PLUGIN_PACKAGE = ActdSettings.class.getPackageName() + ".persistence.";
-    private static final List<String> CLIENT_SETTINGS = List.of("endpoints", "user", "password", "tls");
+    private static final List<String> CLIENT_SETTINGS = List.of("endpoints", "user", "password", "token-file", "tls");
     private static final Config NO_CREDENTIALS = ConfigFactory.parseString("""
-            user = "", password = "", tls { trusted-ca = "", certificate = "", key = "" }
+            user = "", password = "", token-file = "", tls { trusted-ca = "", certificate = "", key = "" }
             """);
 
     /**
@@ -65,7 +65,8 @@ record ActdSettings(String clientPath, Settings client, String prefix, String se
             return new ActdSettings(clientPath, client, ownPrefix, servicePrefix, sessionTimeout);
         }
         if (!block.hasPath("endpoints")) {
-            throw invalid(id + ".endpoints", "a plugin with its own user, password or tls needs it", ENDPOINTS_EXAMPLE);
+            var reason = "a plugin with its own user, password, token-file or tls needs it";
+            throw invalid(id + ".endpoints", reason, ENDPOINTS_EXAMPLE);
         }
         var ownClient = client(id, config.withFallback(NO_CREDENTIALS.atPath(id)));
         return new ActdSettings(id, ownClient, ownPrefix, servicePrefix, sessionTimeout);
@@ -127,7 +128,7 @@ record ActdSettings(String clientPath, Settings client, String prefix, String se
 
     private static Settings client(String block, Config config) {
         var endpoints = read(block, "endpoints", ENDPOINTS_EXAMPLE, path -> endpoints(config, path));
-        return withLogin(withTls(endpoints, block, config), block, config);
+        return withTokenFile(withLogin(withTls(endpoints, block, config), block, config), block, config);
     }
 
     /** An environment variable is always a string, so a string may hold several endpoints. */
@@ -146,6 +147,19 @@ record ActdSettings(String clientPath, Settings client, String prefix, String se
                 throw new IllegalArgumentException("it is empty, but " + block + ".password is set");
             }
             return client;
+        });
+    }
+
+    private static Settings withTokenFile(Settings client, String block, Config config) {
+        return read(block, "token-file", "/var/run/actd/token", path -> {
+            var name = config.getString(path);
+            if (name.isEmpty()) return client;
+            // The error must not repeat the value, which may be the token itself.
+            var file = Path.of(name);
+            if (!Files.isReadable(file) || Files.isDirectory(file)) {
+                throw new IllegalArgumentException("it must be the name of a readable file");
+            }
+            return client.withTokenFile(file);
         });
     }
 

@@ -98,7 +98,8 @@ final class JoinTask implements Extension {
                 try {
                     tryJoin();
                 } catch (AccessDeniedException e) {
-                    fail(e, "check actd.user, actd.password and the user's permissions for " + store.prefix());
+                    var credentials = "actd.user, actd.password or actd.token-file";
+                    fail(e, "check " + credentials + ", and the user's permissions for " + store.prefix());
                     return;
                 } catch (StoreException e) {
                     emptySince = 0;

@@ -74,6 +74,23 @@ class ActdSettingsTest {
     }
 
     @Test
+    void variableForTheTokenFile_isRead(@TempDir Path dir) throws IOException {
+        var token = Files.writeString(dir.resolve("token"), "a.b.c");
+        assertEquals(
+                token, client("", Map.of("ACTD_TOKEN_FILE", token.toString())).tokenFile());
+    }
+
+    @Test
+    void pluginWithEndpoints_doesNotSendTheTokenToItsStore(@TempDir Path dir) throws IOException {
+        var token = Files.writeString(dir.resolve("token"), "a.b.c");
+        var first = "actd { user = \"\", password = \"\", token-file = \"\"\"" + token + "\"\"\" }\n";
+        assertEquals(token, plugin(first).client().tokenFile());
+        assertNull(plugin(first + "eu.journal.endpoints = \"https://eu:1\"")
+                .client()
+                .tokenFile());
+    }
+
+    @Test
     void unquotedNumericPassword_keepsItsDigits() {
         assertEquals(
                 new Settings.Login("42", "007.10"),
@@ -94,6 +111,8 @@ class ActdSettingsTest {
                 "actd.endpoints = 2379",
                 "actd.endpoints = [\"http://db1:99999\"]",
                 "actd.user = \"\", actd.password = secret",
+                "actd.token-file = the-secret-token-itself",
+                "actd.token-file = pom.xml, actd.user = shop",
                 "actd.password = [secret]",
                 "actd.prefix = null",
                 "actd.session-timeout = 15",
