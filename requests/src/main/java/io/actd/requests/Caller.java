@@ -1,5 +1,6 @@
 package io.actd.requests;
 
+import java.util.List;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
 import io.actd.actors.dispatch.EventLoop;
@@ -103,6 +104,18 @@ public record Caller(
         }
     }
 
+    /** The certificate with which a client has connected. Its CA has chosen the texts. */
+    public interface Certificate {
+        /** Returns the distinguished name as in RFC 2253; empty if there is none. */
+        String subject();
+
+        /** Returns the URIs among the subject alternative names. */
+        List<String> uris();
+
+        /** Returns the serial number in hexadecimal. */
+        String serial();
+    }
+
     /** What identifies the user. */
     public sealed interface Credentials {
         /** What a client has sent with one call. */
@@ -115,6 +128,9 @@ public record Caller(
             /** What {@link #attach} has added to the token; null for nothing. This member does not verify it. */
             public final @Nullable String attachment;
 
+            /** Supplies the certificate of the connection, also if it names no user; null if there is none. */
+            public final Supplier<@Nullable Certificate> certificate;
+
             final Supplier<@Nullable String> commonName;
 
             /**
@@ -126,17 +142,23 @@ public record Caller(
             /** Like {@link #verification}, for a token of an outside issuer. */
             volatile ExternalTokens.@Nullable Verdict externalVerdict;
 
+            /** Creates the credentials of a client without a certificate; the token is null if absent. */
+            public Presented(@Nullable String token) {
+                this(token, () -> null, () -> null);
+            }
+
             /**
              * Creates credentials that are not verified yet.
              *
              * @param token null if absent (spec A-18)
              * @param commonName supplies the name in the client's certificate, or null if none counts (spec A-20)
              */
-            public Presented(@Nullable String token, Supplier<@Nullable String> commonName) {
+            public Presented(@Nullable String token, Supplier<@Nullable String> commonName, Supplier<@Nullable Certificate> certificate) {
                 int end = token == null ? -1 : token.indexOf(SEPARATOR);
                 this.token = token == null || end < 0 ? token : token.substring(0, end);
                 this.attachment = token == null || end < 0 ? null : token.substring(end + 1);
                 this.commonName = commonName;
+                this.certificate = certificate;
             }
 
             /** Returns a token that identifies the same user, and with which its client also sends this text. */

@@ -137,7 +137,7 @@ abstract class ProcessorFixture {
                             processor.memory().forConnection(),
                             lifetime,
                             eventLoop == null ? null : new EventLoop(eventLoop, () -> false)),
-                    new Caller.Credentials.Presented(token, () -> null),
+                    new Caller.Credentials.Presented(token),
                     ClientType.OTHER,
                     /* requireLeader= */ false,
                     apiVersion,

@@ -47,7 +47,7 @@ public record Logout(LogoutRequest request) implements Procedure, SimpleOperatio
 
     @Override
     public CompletionStage<? extends Message> execute(Call call) {
-        var token = Objects.requireNonNull(new Caller.Credentials.Presented(request.getToken(), () -> null).token);
+        var token = Objects.requireNonNull(new Caller.Credentials.Presented(request.getToken()).token);
         var own = revocation(token, call);
         var external = call.processor().externalTokens();
         var revoked = own != null || external == null

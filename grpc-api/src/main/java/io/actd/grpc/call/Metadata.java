@@ -1,5 +1,8 @@
 package io.actd.grpc.call;
 
+import org.apache.pekko.http.javadsl.model.SslSessionInfo;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import io.actd.grpc.auth.ClientCertificate;
 import io.actd.grpc.auth.CertificateUser;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestId;
@@ -97,7 +100,9 @@ public final class Metadata {
     /** Returns the caller that sent this metadata with the request. A certificate needs {@link #LOGIN_SESSION}. */
     public Caller caller(HttpRequest request) {
         return caller(
-                Exchanges.origin(request), request.getAttribute(LOGIN_SESSION).orElse(null));
+                Exchanges.origin(request),
+                request.getAttribute(AttributeKeys.sslSession).map(SslSessionInfo::getSession).orElse(null),
+                request.getAttribute(LOGIN_SESSION).orElse(null));
     }
 
     /**
@@ -107,14 +112,18 @@ public final class Metadata {
      * @param session null without TLS
      */
     public Caller caller(Caller.Origin origin, @Nullable SSLSession session) {
+        return caller(origin, session, session);
+    }
+
+    private Caller caller(Caller.Origin origin, @Nullable SSLSession session, @Nullable SSLSession forLogin) {
         var credential = token();
-        var tls = gateway ? null : session;
+        var tls = gateway ? null : forLogin;
         if (credential != null && credential.startsWith(BEARER)) {
             credential = credential.substring(BEARER.length()); // spec A-18
         }
         return new Caller(
                 origin,
-                new Caller.Credentials.Presented(credential, () -> tls == null ? null : CertificateUser.of(tls)),
+                new Caller.Credentials.Presented(credential, () -> tls == null ? null : CertificateUser.of(tls), () -> session == null ? null : ClientCertificate.of(session)),
                 json ? ClientType.JSON : ClientType.ofGrpc(userAgent, version != null),
                 "true".equals(leader),
                 version,

@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.testkit.LogLines;
+import io.actd.testkit.Polling;
+import io.actd.protocol.Pem;
+import java.util.List;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.actd.grpc.client.Channels;
@@ -46,6 +50,7 @@ class CertificateLoginTest {
     private static WorkloadFiles files;
     private static String url;
     private static Actd member;
+    private static Path auditLog;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
@@ -57,7 +62,8 @@ class CertificateLoginTest {
         ca.issue("named-root", "root", APP);
         files = new WorkloadFiles(dir);
         url = "https://127.0.0.1:" + Ports.free();
-        member = start("m1", url, Map.of("client-cert-auth-http", "true", "cors", "*"));
+        auditLog = dir.resolve("audit.log");
+        member = start("m1", url, Map.of("client-cert-auth-http", "true", "cors", "*", "audit-log", auditLog.toString(), "audit-log-kinds", "write"));
     }
 
     private static Actd start(String name, String clientUrl, Map<String, String> more) throws Exception {
@@ -118,6 +124,20 @@ class CertificateLoginTest {
 
         assertEquals(200, own.statusCode());
         assertContains(NO_USER, console.body());
+    }
+
+    @Test
+    void auditLog_namesTheCertificateAlsoIfItMayNotLogIn() throws Exception {
+        assertThrows(StatusRuntimeException.class, () -> put(url, "named-root", "over-grpc"));
+        send("named-root", "PUT", url + "/v1/kv/through-a-proxy", "v", "Forwarded", "for=192.0.2.1");
+
+        var serial = Pem.certificates(auditLog.resolveSibling("named-root.crt")).get(0).getSerialNumber().toString(16);
+        var certificate = "\"certificate\":{\"subject\":\"CN=root\",\"uri\":\"%s\",\"serial\":\"%s\"}".formatted(APP, serial);
+        for (var key : List.of("over-grpc", "through-a-proxy")) {
+            var line = Polling.await(key, Duration.ofMinutes(1), () -> LogLines.of(auditLog).find(each -> each.contains(key)));
+            assertContains(certificate, line);
+            assertEquals(key.equals("over-grpc"), line.contains("\"user\":\"" + APP), line);
+        }
     }
 
     @Test

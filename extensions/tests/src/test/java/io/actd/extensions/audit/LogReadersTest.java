@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The records about clients that follow the Raft log. */
 class LogReadersTest {
-    private static final Requester BACKUP = new Requester("backup", null);
+    private static final Requester BACKUP = new Requester("backup", null, null, null);
 
     private final List<String> summaries = new ArrayList<>();
     private long nanos;
@@ -94,7 +94,7 @@ class LogReadersTest {
     void anotherUserConnectionOrPosition_getsItsOwnLine() {
         hasOwnLine("a", BACKUP, 10, 0);
         assertTrue(hasOwnLine("b", BACKUP, 10, 0));
-        assertTrue(hasOwnLine("a", new Requester("root", null), 10, 0));
+        assertTrue(hasOwnLine("a", new Requester("root", null, null, null), 10, 0));
         assertTrue(hasOwnLine("a", BACKUP, 2, 8));
         assertEquals(List.of("end after 1 calls, from 10 to 10"), summaries);
     }

@@ -48,7 +48,7 @@ public record RpcRequest(
 
     /** Returns a copy of a client that has no certificate, and sends this token; null for none. */
     public RpcRequest withToken(@Nullable String token) {
-        return with(new Caller.Credentials.Presented(token, () -> null), apiVersion);
+        return with(new Caller.Credentials.Presented(token), apiVersion);
     }
 
     /** Returns a copy with this {@code client-api-version}. */
