@@ -409,8 +409,7 @@ class BurstTest {
         var reservation = admitted.of(Budget.REQUESTS).reserve();
         reservation.resize(2000);
         lifetime.admitted().set(reservation);
-        var caller = Caller.of(
-                new Caller.Origin(null, admitted, lifetime), new Caller.Credentials.Presented(null));
+        var caller = Caller.of(new Caller.Origin(null, admitted, lifetime), new Caller.Credentials.Presented(null));
         calls.put(PUT);
         try (var full = exhaust(Budget.REPLIES)) {
             server.processor().serve(RpcMethods.RANGE, GET, caller, body -> {

@@ -1,6 +1,5 @@
 package io.actd.requests;
 
-import java.util.List;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
 import io.actd.actors.dispatch.EventLoop;
@@ -11,6 +10,7 @@ import io.actd.requests.memory.ClientMemory;
 import io.actd.statemachine.operation.AuthInfo;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -153,7 +153,10 @@ public record Caller(
              * @param token null if absent (spec A-18)
              * @param commonName supplies the name in the client's certificate, or null if none counts (spec A-20)
              */
-            public Presented(@Nullable String token, Supplier<@Nullable String> commonName, Supplier<@Nullable Certificate> certificate) {
+            public Presented(
+                    @Nullable String token,
+                    Supplier<@Nullable String> commonName,
+                    Supplier<@Nullable Certificate> certificate) {
                 int end = token == null ? -1 : token.indexOf(SEPARATOR);
                 this.token = token == null || end < 0 ? token : token.substring(0, end);
                 this.attachment = token == null || end < 0 ? null : token.substring(end + 1);

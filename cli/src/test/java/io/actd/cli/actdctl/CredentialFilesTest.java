@@ -71,7 +71,9 @@ class CredentialFilesTest {
         try (var client = new RpcClient(ScriptedServer.settings(ctl.endpoint(), user))) {
             client.call(
                     KVGrpc.getRangeMethod(),
-                    RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+                    RangeRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("k"))
+                            .build());
             return client.token();
         }
     }

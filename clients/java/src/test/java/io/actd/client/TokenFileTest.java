@@ -48,7 +48,8 @@ class TokenFileTest {
 
     private static Path saveNewToken(String user) throws IOException {
         try (var store = Store.connect(settings.withLogin(user, "secret"))) {
-            return Files.writeString(dir.resolve(user), store.calls().authToken().current().join() + "\n");
+            return Files.writeString(
+                    dir.resolve(user), store.calls().authToken().current().join() + "\n");
         }
     }
 

@@ -25,7 +25,8 @@ public final class AuditExtension implements Extension {
         } catch (IOException e) {
             throw new UncheckedIOException("--audit-log " + settings.file() + ": " + e.getMessage(), e);
         }
-        var readers = new LogReaders(file, settings.member(), setup.environment().clock()::nanoTime);
+        var readers =
+                new LogReaders(file, settings.member(), setup.environment().clock()::nanoTime);
         setup.onOpened(member -> recordEnds(readers, member.system()));
         setup.onClosed(() -> {
             readers.endIdle(Duration.ZERO);

@@ -1,7 +1,7 @@
 package io.actd.extensions.audit;
 
-import io.actd.requests.Caller;
 import io.actd.requests.CallContext;
+import io.actd.requests.Caller;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -14,11 +14,21 @@ import org.jspecify.annotations.Nullable;
  * @param certificate null if the connection has none
  * @param address null for a Unix socket
  */
-record Requester(@Nullable String user, @Nullable String issuer, Caller.@Nullable Certificate certificate, @Nullable InetSocketAddress address) {
+record Requester(
+        @Nullable String user,
+        @Nullable String issuer,
+        Caller.@Nullable Certificate certificate,
+        @Nullable InetSocketAddress address) {
     /** Finds the user now, because the token may expire before the call ends. */
     static Requester of(CallContext call) {
-        var certificate = call.clientCredentials() instanceof Caller.Credentials.Presented presented ? presented.certificate.get() : null;
-        return new Requester(call.userName(), call.tokenIssuer(), certificate, call.caller().origin().address());
+        var certificate = call.clientCredentials() instanceof Caller.Credentials.Presented presented
+                ? presented.certificate.get()
+                : null;
+        return new Requester(
+                call.userName(),
+                call.tokenIssuer(),
+                certificate,
+                call.caller().origin().address());
     }
 
     void writeTo(AuditRecord line) throws IOException {

@@ -23,7 +23,10 @@ final class Checkups {
 
     /** Reads the member's certificates until it shuts down. */
     static void start(OpenedMember member, CertificateGauges gauges) {
-        repeat(member, "certificates", () -> gauges.set(member.nodeStatus().get().certificates()));
+        repeat(
+                member,
+                "certificates",
+                () -> gauges.set(member.nodeStatus().get().certificates()));
     }
 
     /** Diagnoses the cluster until the member shuts down. */

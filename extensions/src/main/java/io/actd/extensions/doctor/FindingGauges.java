@@ -30,7 +30,8 @@ final class FindingGauges {
     }
 
     void set(DiagnoseResponse diagnosis) {
-        findings = diagnosis.getFindingsList().stream().map(Labels::of).collect(ImmutableMultiset.toImmutableMultiset());
+        findings =
+                diagnosis.getFindingsList().stream().map(Labels::of).collect(ImmutableMultiset.toImmutableMultiset());
         unixMillis = diagnosis.getUnixMillis();
     }
 }

@@ -65,7 +65,8 @@ record IssuerClient(OidcSettings settings) {
         var document = JSONObjectUtils.parse(get(http, url));
         var issuer = JSONObjectUtils.getString(document, "issuer");
         if (!settings.issuer().equals(issuer)) {
-            throw new IOException(url + " names the issuer " + issuer + ", which differs from --" + OidcSettings.ISSUER);
+            throw new IOException(
+                    url + " names the issuer " + issuer + ", which differs from --" + OidcSettings.ISSUER);
         }
         try {
             var keys = String.valueOf(JSONObjectUtils.getString(document, "jwks_uri"));
@@ -107,7 +108,8 @@ record IssuerClient(OidcSettings settings) {
         if (status != HttpURLConnection.HTTP_UNAUTHORIZED && status != HttpURLConnection.HTTP_FORBIDDEN) return "";
         return isNamedByOperator(url)
                 ? ": it needs a valid token in --" + OidcSettings.ISSUER_TOKEN_FILE
-                : ": it is not the issuer's server, so it gets a token only if --" + OidcSettings.JWKS_URL + " names it";
+                : ": it is not the issuer's server, so it gets a token only if --" + OidcSettings.JWKS_URL
+                        + " names it";
     }
 
     /**

@@ -78,7 +78,8 @@ final class IssuerKeys {
         long now = clock.nanoTime();
         if (now - nextRequestNanos < 0) return CompletableFuture.completedFuture(isReachable);
         nextRequestNanos = now + MIN_INTERVAL.toNanos();
-        requested = new CompletableFuture<Boolean>().completeOnTimeout(false, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        requested =
+                new CompletableFuture<Boolean>().completeOnTimeout(false, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
         wakeUp.release();
         return requested;
     }
@@ -125,6 +126,7 @@ final class IssuerKeys {
     }
 
     private static boolean isStrong(JWK key) {
-        return !(key instanceof RSAKey rsa) || rsa.getModulus().decodeToBigInteger().bitLength() >= MIN_RSA_BITS;
+        return !(key instanceof RSAKey rsa)
+                || rsa.getModulus().decodeToBigInteger().bitLength() >= MIN_RSA_BITS;
     }
 }

@@ -44,7 +44,8 @@ final class OidcReporter {
         failedFetch = new Problem(
                 registry.counter("actd_oidc_key_fetch_failures_total", "Failed fetches of the OIDC issuer's keys."));
         lastFetch = registry.gauge(
-                "actd_oidc_keys_fetched_timestamp_seconds", "When the OIDC issuer's keys were last fetched; 0 if never.");
+                "actd_oidc_keys_fetched_timestamp_seconds",
+                "When the OIDC issuer's keys were last fetched; 0 if never.");
     }
 
     void onRejected(InvalidTokenException invalid) {

@@ -56,7 +56,8 @@ record RoleMapping(List<Rule> rules) {
             throw new IllegalArgumentException("the role of rule " + number + " must be one name");
         }
         if (!(fields.get("claims") instanceof Map<?, ?> given) || given.isEmpty()) {
-            throw new IllegalArgumentException("the claims of rule " + number + " must map at least one name to a value");
+            throw new IllegalArgumentException(
+                    "the claims of rule " + number + " must map at least one name to a value");
         }
         var claims = new HashMap<String, JsonNode>();
         given.forEach((name, value) -> {

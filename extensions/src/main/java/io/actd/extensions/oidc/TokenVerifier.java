@@ -102,7 +102,9 @@ record TokenVerifier(OidcSettings settings) {
             processor.process(jwt, null);
         } catch (BadJOSEException | JOSEException | RuntimeException e) {
             throw new InvalidTokenException(
-                    Reason.KEY, "no key of the issuer has signed it; its kid is " + jwt.getHeader().getKeyID());
+                    Reason.KEY,
+                    "no key of the issuer has signed it; its kid is "
+                            + jwt.getHeader().getKeyID());
         }
     }
 

@@ -189,18 +189,12 @@ class RightsAccessTest {
                 allows("hash of the store", user -> maintenance(user).hash(HashRequest.getDefaultInstance())),
                 allows("users", user -> auth(user).userList(AuthUserListRequest.getDefaultInstance())),
                 allows("grant", user -> auth(user).userGrantRole(grant.build())),
-                allows(
-                        "password",
-                        user -> auth(user)
-                                .userChangePassword(password.setPassword("new").build())),
+                allows("password", user -> auth(user)
+                        .userChangePassword(password.setPassword("new").build())),
                 allows("disable", user -> auth(user).authDisable(AuthDisableRequest.getDefaultInstance())),
                 allows("leader", user -> maintenance(user).moveLeader(MoveLeaderRequest.getDefaultInstance())),
-                allows(
-                        "member",
-                        user -> ClusterGrpc.newBlockingStub(user)
-                                .memberRemove(MemberRemoveRequest.newBuilder()
-                                        .setID(77)
-                                        .build())));
+                allows("member", user -> ClusterGrpc.newBlockingStub(user)
+                        .memberRemove(MemberRemoveRequest.newBuilder().setID(77).build())));
     }
 
     @ParameterizedTest
@@ -221,9 +215,8 @@ class RightsAccessTest {
     @ParameterizedTest
     @MethodSource("jobs")
     void jobWithoutLogin_isRejected(Case each) {
-        assertEquals(
-                "INVALID_ARGUMENT " + EtcdError.USER_EMPTY.text(),
-                errorOf(() -> each.call().accept(server.channel())));
+        assertEquals("INVALID_ARGUMENT " + EtcdError.USER_EMPTY.text(), errorOf(() -> each.call()
+                .accept(server.channel())));
     }
 
     private static ClientActivityResponse activity(Channel user) {

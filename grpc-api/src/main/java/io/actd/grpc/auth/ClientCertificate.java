@@ -1,7 +1,7 @@
 package io.actd.grpc.auth;
 
-import io.actd.requests.Caller;
 import io.actd.protocol.x509.CertificateNames;
+import io.actd.requests.Caller;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param uris the URIs among the subject alternative names; a SPIFFE certificate has exactly one
  * @param serial the serial number in hexadecimal, in lower case and without leading zeros
  */
-public record ClientCertificate(String subject, String commonName, List<String> uris, String serial) implements Caller.Certificate {
+public record ClientCertificate(String subject, String commonName, List<String> uris, String serial)
+        implements Caller.Certificate {
     private static final String SESSION_KEY = ClientCertificate.class.getName();
     private static final Object NONE = new Object();
 

@@ -1,9 +1,7 @@
 package io.actd.grpc.call;
 
-import org.apache.pekko.http.javadsl.model.SslSessionInfo;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import io.actd.grpc.auth.ClientCertificate;
 import io.actd.grpc.auth.CertificateUser;
+import io.actd.grpc.auth.ClientCertificate;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestId;
 import io.actd.requests.Caller;
@@ -12,7 +10,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the metadata of a request, header by header. The first value of a name wins. Not thread-safe. */
@@ -101,7 +101,9 @@ public final class Metadata {
     public Caller caller(HttpRequest request) {
         return caller(
                 Exchanges.origin(request),
-                request.getAttribute(AttributeKeys.sslSession).map(SslSessionInfo::getSession).orElse(null),
+                request.getAttribute(AttributeKeys.sslSession)
+                        .map(SslSessionInfo::getSession)
+                        .orElse(null),
                 request.getAttribute(LOGIN_SESSION).orElse(null));
     }
 
@@ -123,7 +125,10 @@ public final class Metadata {
         }
         return new Caller(
                 origin,
-                new Caller.Credentials.Presented(credential, () -> tls == null ? null : CertificateUser.of(tls), () -> session == null ? null : ClientCertificate.of(session)),
+                new Caller.Credentials.Presented(
+                        credential,
+                        () -> tls == null ? null : CertificateUser.of(tls),
+                        () -> session == null ? null : ClientCertificate.of(session)),
                 json ? ClientType.JSON : ClientType.ofGrpc(userAgent, version != null),
                 "true".equals(leader),
                 version,

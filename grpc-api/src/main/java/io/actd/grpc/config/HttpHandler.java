@@ -30,8 +30,8 @@ public interface HttpHandler {
     }
 
     /**
-     * Returns whether the handler acts on behalf of a user. The rules of the JSON gateway for client certificates
-     * then apply to it.
+     * Returns whether the handler acts on behalf of a user. The rules of the JSON gateway for client certificates then
+     * apply to it.
      */
     boolean authenticates();
 

@@ -32,7 +32,8 @@ class ServiceAccountTokensIT {
         String web;
         try (var api = new KubeApiServer(files, store)) {
             api.kubectl("create", "namespace", "shop");
-            for (var name : List.of("web", "stranger", "actd")) api.kubectl("-n=shop", "create", "serviceaccount", name);
+            for (var name : List.of("web", "stranger", "actd"))
+                api.kubectl("-n=shop", "create", "serviceaccount", name);
             var roles = Files.writeString(files.resolve("roles.yaml"), """
                     - role: app
                       claims:
@@ -71,12 +72,12 @@ class ServiceAccountTokensIT {
 
     /** Returns the flag with which etcdctl presents a new token of a service account. */
     private static String token(KubeApiServer api, String account, String audience) {
-        return "--auth-jwt-token=" + api.kubectl("-n=shop", "create", "token", account, audience).strip();
+        return "--auth-jwt-token="
+                + api.kubectl("-n=shop", "create", "token", account, audience).strip();
     }
 
     private ExternalCommand.Result etcdctl(String arguments) {
-        var command = new ArrayList<>(
-                List.of(Etcd.binary("etcdctl"), "--endpoints=" + member.endpoint()));
+        var command = new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints=" + member.endpoint()));
         command.addAll(List.of(arguments.split(" ", -1)));
         return ExternalCommand.run(command, Map.of(), "");
     }

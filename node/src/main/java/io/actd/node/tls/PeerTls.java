@@ -26,8 +26,8 @@ import scala.Option;
 
 /**
  * TLS between members. If client certificates are required, one that names hosts must name the address that the
- * connection comes from, as in etcd (spec OP-113), or the host of a member, which also works through a proxy or NAT.
- * An allowed URI name takes the place of these hosts. Thread-safe.
+ * connection comes from, as in etcd (spec OP-113), or the host of a member, which also works through a proxy or NAT. An
+ * allowed URI name takes the place of these hosts. Thread-safe.
  */
 public final class PeerTls implements TlsProvider {
     private final Callable<TlsContext> opener;

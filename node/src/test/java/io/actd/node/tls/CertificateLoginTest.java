@@ -6,16 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.testkit.LogLines;
-import io.actd.testkit.Polling;
-import io.actd.protocol.Pem;
-import java.util.List;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.actd.grpc.client.Channels;
 import io.actd.node.Actd;
+import io.actd.protocol.Pem;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
+import io.actd.testkit.LogLines;
+import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
 import io.grpc.StatusRuntimeException;
@@ -27,6 +26,7 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,7 +63,18 @@ class CertificateLoginTest {
         files = new WorkloadFiles(dir);
         url = "https://127.0.0.1:" + Ports.free();
         auditLog = dir.resolve("audit.log");
-        member = start("m1", url, Map.of("client-cert-auth-http", "true", "cors", "*", "audit-log", auditLog.toString(), "audit-log-kinds", "write"));
+        member = start(
+                "m1",
+                url,
+                Map.of(
+                        "client-cert-auth-http",
+                        "true",
+                        "cors",
+                        "*",
+                        "audit-log",
+                        auditLog.toString(),
+                        "audit-log-kinds",
+                        "write"));
     }
 
     private static Actd start(String name, String clientUrl, Map<String, String> more) throws Exception {
@@ -91,13 +102,16 @@ class CertificateLoginTest {
     @CsvSource({"app", "named-root"})
     void uri_isTheUserOnEveryTransport(String client) throws Exception {
         put(url, client, "a");
-        assertEquals(200, send(client, "POST", url + "/v3/kv/put", "{'key':'YQ=='}").statusCode());
+        assertEquals(
+                200, send(client, "POST", url + "/v3/kv/put", "{'key':'YQ=='}").statusCode());
         assertEquals(200, send(client, "GET", url + "/v1/kv/a", "").statusCode());
         assertContains("\"created\":true", watch(client, "YQ==", "X-Test", "1"));
 
         var denied = assertThrows(StatusRuntimeException.class, () -> put(url, client, "b"));
         assertContains(DENIED, denied.getMessage());
-        assertContains(DENIED, send(client, "POST", url + "/v3/kv/put", "{'key':'Yg=='}").body());
+        assertContains(
+                DENIED,
+                send(client, "POST", url + "/v3/kv/put", "{'key':'Yg=='}").body());
         assertContains(DENIED, send(client, "PUT", url + "/v1/kv/b", "v").body());
         assertContains(DENIED, watch(client, "Yg==", "X-Test", "1"));
     }
@@ -112,7 +126,8 @@ class CertificateLoginTest {
     void foreignPageOrProxy_cannotUseTheCertificate(String header, String value) throws Exception {
         var json = send("app", "POST", url + "/v3/kv/put", "{'key':'YQ=='}", header, value);
         assertContains(NO_USER, json.body());
-        assertContains(NO_USER, send("app", "GET", url + "/v1/kv/a", "", header, value).body());
+        assertContains(
+                NO_USER, send("app", "GET", url + "/v1/kv/a", "", header, value).body());
         assertContains(NO_USER, watch("app", "YQ==", header, value));
     }
 
@@ -131,10 +146,15 @@ class CertificateLoginTest {
         assertThrows(StatusRuntimeException.class, () -> put(url, "named-root", "over-grpc"));
         send("named-root", "PUT", url + "/v1/kv/through-a-proxy", "v", "Forwarded", "for=192.0.2.1");
 
-        var serial = Pem.certificates(auditLog.resolveSibling("named-root.crt")).get(0).getSerialNumber().toString(16);
-        var certificate = "\"certificate\":{\"subject\":\"CN=root\",\"uri\":\"%s\",\"serial\":\"%s\"}".formatted(APP, serial);
+        var serial = Pem.certificates(auditLog.resolveSibling("named-root.crt"))
+                .get(0)
+                .getSerialNumber()
+                .toString(16);
+        var certificate =
+                "\"certificate\":{\"subject\":\"CN=root\",\"uri\":\"%s\",\"serial\":\"%s\"}".formatted(APP, serial);
         for (var key : List.of("over-grpc", "through-a-proxy")) {
-            var line = Polling.await(key, Duration.ofMinutes(1), () -> LogLines.of(auditLog).find(each -> each.contains(key)));
+            var line = Polling.await(
+                    key, Duration.ofMinutes(1), () -> LogLines.of(auditLog).find(each -> each.contains(key)));
             assertContains(certificate, line);
             assertEquals(key.equals("over-grpc"), line.contains("\"user\":\"" + APP), line);
         }
@@ -166,7 +186,9 @@ class CertificateLoginTest {
 
             assertContains(DENIED, nameless.getMessage());
             assertContains(NO_USER, send("app", "GET", other + "/v1/kv/a", "").body());
-            assertContains("CommonName", send("named-root", "GET", other + "/v1/kv/a", "").body());
+            assertContains(
+                    "CommonName",
+                    send("named-root", "GET", other + "/v1/kv/a", "").body());
         }
     }
 

@@ -73,7 +73,9 @@ class RevocationCheckTest {
         var dialing = new SslHandler(member.client("127.0.0.1", 1));
         member.closeWhenRevoked(dialing);
         var outgoing = new EmbeddedChannel(dialing);
-        connect(outgoing, new SslHandler(context("server", TlsSettings.Provider.JDK).server()));
+        connect(
+                outgoing,
+                new SslHandler(context("server", TlsSettings.Provider.JDK).server()));
         assertTrue(staysOpen(outgoing) && staysOpen(outgoing));
 
         join("ca.crt", "kept.crt");

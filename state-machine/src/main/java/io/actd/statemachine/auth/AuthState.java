@@ -1,7 +1,5 @@
 package io.actd.statemachine.auth;
 
-import io.actd.statemachine.operation.Right;
-import java.util.Objects;
 import com.google.common.collect.MapMaker;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -14,6 +12,7 @@ import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
 import io.actd.statemachine.operation.AuthInfo;
+import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.State;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -21,6 +20,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.TreeMap;
@@ -167,7 +167,10 @@ public final class AuthState {
     public @Nullable User user(AuthInfo caller) {
         var external = caller.externalRoles();
         if (external == null) return user(caller.user());
-        return User.newBuilder().setName(ByteString.copyFromUtf8(caller.user())).addAllRoles(external).build();
+        return User.newBuilder()
+                .setName(ByteString.copyFromUtf8(caller.user()))
+                .addAllRoles(external)
+                .build();
     }
 
     /** Returns the digest of the user with this name, or null if there is none. */

@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param user empty if the client is not authenticated (spec A-21)
  * @param authRevision the auth revision at which the user was authenticated (spec A-24); 0 without a user
- * @param externalRoles the roles that an outside issuer has given the user, who is then not looked up in the store; null for any other user
+ * @param externalRoles the roles that an outside issuer has given the user, who is then not looked up in the store;
+ *     null for any other user
  */
 @ExtensionApi
-public record AuthInfo(String user, long authRevision, @Nullable List<String> externalRoles) {
+public record AuthInfo(
+        String user, long authRevision, @Nullable List<String> externalRoles) {
     /** A client without credentials. */
     public static final AuthInfo ANONYMOUS = new AuthInfo("", 0);
 

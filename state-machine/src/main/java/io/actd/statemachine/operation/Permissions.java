@@ -23,7 +23,9 @@ public interface Permissions {
     /** Returns whether the caller has this right or the root role, even if its token is old. */
     boolean has(Right right);
 
-    /** Requires a user with one of these rights, or with the root role. The errors are those of {@link #requireRoot}. */
+    /**
+     * Requires a user with one of these rights, or with the root role. The errors are those of {@link #requireRoot}.
+     */
     default void requireAnyOf(Right... rights) {
         for (var right : rights) {
             if (has(right)) return;

@@ -55,6 +55,7 @@ public final class Operations {
 
     /** Returns all permissions. */
     public static Permissions root(StateView machine) {
-        return new AuthChecks(machine.auth(), () -> AuthInfo.MEMBER, machine.leases(), machine.members(), AuthChecks.Mode.FULL);
+        return new AuthChecks(
+                machine.auth(), () -> AuthInfo.MEMBER, machine.leases(), machine.members(), AuthChecks.Mode.FULL);
     }
 }

@@ -129,8 +129,12 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
         var user = (request.flags & AS_TENANT) == 0
                 ? AuthInfo.MEMBER
                 : new AuthInfo("a", state.view().auth().revision());
-        var caller =
-                new AuthChecks(state.view().auth(), () -> user, state.view().leases(), state.view().members(), AuthChecks.Mode.FULL);
+        var caller = new AuthChecks(
+                state.view().auth(),
+                () -> user,
+                state.view().leases(),
+                state.view().members(),
+                AuthChecks.Mode.FULL);
         try {
             operation.validate(LIMITS);
             if (state.view().auth().enabled()) {

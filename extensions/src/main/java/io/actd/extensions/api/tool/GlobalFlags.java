@@ -182,7 +182,8 @@ public abstract class GlobalFlags extends CommandGroup {
     private String readPasswordFile() {
         if (user.isEmpty()) throw CommandException.badArguments("--password-file needs --user");
         if (!password.isEmpty() || !jwtToken.isEmpty()) {
-            throw CommandException.badArguments("--password-file cannot be combined with --password or --auth-jwt-token");
+            throw CommandException.badArguments(
+                    "--password-file cannot be combined with --password or --auth-jwt-token");
         }
         try {
             var saved = SavedText.readPassword(Objects.requireNonNull(file("password-file", passwordFile)));

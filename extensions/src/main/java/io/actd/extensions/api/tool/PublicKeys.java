@@ -18,8 +18,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The public keys to which snapshots and backups are encrypted, in the format of <a href="https://age-encryption.org/v1">age</a>.
- * The private key of any one of them decrypts a file. Thread-safe.
+ * The public keys to which snapshots and backups are encrypted, in the format of <a
+ * href="https://age-encryption.org/v1">age</a>. The private key of any one of them decrypts a file. Thread-safe.
  */
 public final class PublicKeys {
     /** Ends the name of an encrypted file. */
@@ -89,8 +89,8 @@ public final class PublicKeys {
         try {
             var writers = new ArrayList<RecipientStanzaWriter>();
             for (var key : keys) writers.add(writer(key));
-            return Channels.newOutputStream(
-                    new StandardEncryptingChannelFactory().newEncryptingChannel(Channels.newChannel(encrypted), writers));
+            return Channels.newOutputStream(new StandardEncryptingChannelFactory()
+                    .newEncryptingChannel(Channels.newChannel(encrypted), writers));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot encrypt: " + e.getMessage(), e);
         }

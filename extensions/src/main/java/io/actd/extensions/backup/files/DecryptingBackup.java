@@ -43,7 +43,8 @@ final class DecryptingBackup implements Backup {
                     + " Omit that flag only if you expect a backup without encryption");
         }
         return all.stream()
-                .map(each -> new BackupSeries(this, each.directory(), each.startTime(), each.snapshots(), each.changes()))
+                .map(each ->
+                        new BackupSeries(this, each.directory(), each.startTime(), each.snapshots(), each.changes()))
                 .toList();
     }
 

@@ -21,7 +21,13 @@ import java.util.stream.LongStream;
  * @param millis the time of the last record, since the epoch
  */
 public record LogEnd(
-        long clusterId, long incarnation, long index, long revision, long appliedRevision, long entryMark, long millis) {
+        long clusterId,
+        long incarnation,
+        long index,
+        long revision,
+        long appliedRevision,
+        long entryMark,
+        long millis) {
     /** A regular expression for {@link #text}. */
     static final String FORM = "[0-9a-f]{1,16}(?:-[0-9a-f]{1,16}){6}";
 
@@ -41,7 +47,9 @@ public record LogEnd(
                 AppliedLog.lastIndex(page),
                 Math.max(revision, page.getAppliedRevision()),
                 page.getAppliedRevision(),
-                page.getEntriesCount() == 0 ? entryMark : mark(page.getEntriesList().getLast()),
+                page.getEntriesCount() == 0
+                        ? entryMark
+                        : mark(page.getEntriesList().getLast()),
                 record.millis());
     }
 

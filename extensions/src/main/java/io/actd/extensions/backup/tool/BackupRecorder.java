@@ -236,7 +236,8 @@ final class BackupRecorder {
 
     private boolean isFileDue() {
         return file != null
-                && (file.isFull() || now() - fileMillis >= destination.maxFileAge().toMillis());
+                && (file.isFull()
+                        || now() - fileMillis >= destination.maxFileAge().toMillis());
     }
 
     private void finishFile() throws IOException {

@@ -95,13 +95,14 @@ class DoctorMetricsTest {
     }
 
     private static Instant notAfter(String page, String flag, int index) {
-        return Instant.ofEpochSecond((long) value(page, NOT_AFTER + "{flag=\"%s\",index=\"%d\"}".formatted(flag, index)));
+        return Instant.ofEpochSecond(
+                (long) value(page, NOT_AFTER + "{flag=\"%s\",index=\"%d\"}".formatted(flag, index)));
     }
 
     private static double value(String page, String series) {
         var line = page.lines().filter(each -> each.startsWith(series + " ")).findAny();
-        return Double.parseDouble(line.orElseThrow(() -> new AssertionError("no " + series))
-                .substring(series.length()));
+        return Double.parseDouble(
+                line.orElseThrow(() -> new AssertionError("no " + series)).substring(series.length()));
     }
 
     private static String scrape(String url) {

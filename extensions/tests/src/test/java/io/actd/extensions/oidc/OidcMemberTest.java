@@ -168,24 +168,23 @@ class OidcMemberTest {
 
     private Iterator<WatchResponse> watch(String token, String key) {
         var create = WatchCreateRequest.newBuilder().setKey(bytes(key));
-        var call = as(token).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES));
+        var call = as(token)
+                .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES));
         return ClientCalls.blockingServerStreamingCall(
                 call, WatchRequest.newBuilder().setCreateRequest(create).build());
     }
 
     private String httpGet(String path, String token) throws Exception {
-        try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             var request = HttpRequest.newBuilder(URI.create(url() + path)).header("Authorization", "Bearer " + token);
             return http.send(request.build(), BodyHandlers.ofString()).body();
         }
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Polling.await(
-                what,
-                Duration.ofMinutes(1),
-                Duration.ofMillis(50),
-                () -> Optional.of(true).filter(any -> condition.getAsBoolean()));
+        Polling.await(what, Duration.ofMinutes(1), Duration.ofMillis(50), () -> Optional.of(true)
+                .filter(any -> condition.getAsBoolean()));
     }
 
     /** The first fetch of the keys may take longer than a call waits for it. */
@@ -232,10 +231,16 @@ class OidcMemberTest {
         var forOthers = issuer.claims("ann", "admins").audience("other");
         assertEquals(INVALID, tryPut(TestIssuer.sign(forOthers, issuer.key), "app/a"));
 
-        var self = auth.userGet(AuthUserGetRequest.newBuilder().setName("oidc:root").build());
+        var self = auth.userGet(
+                AuthUserGetRequest.newBuilder().setName("oidc:root").build());
         assertEquals(List.of("app"), self.getRolesList());
-        assertEquals(1, auth.roleGet(AuthRoleGetRequest.newBuilder().setRole("app").build()).getPermCount());
-        assertTrue(ExtensionGrpc.newBlockingStub(caller).diagnose(DiagnoseRequest.getDefaultInstance()).hasHeader());
+        assertEquals(
+                1,
+                auth.roleGet(AuthRoleGetRequest.newBuilder().setRole("app").build())
+                        .getPermCount());
+        assertTrue(ExtensionGrpc.newBlockingStub(caller)
+                .diagnose(DiagnoseRequest.getDefaultInstance())
+                .hasHeader());
         assertEquals("value", httpGet("/v1/kv/app/a", token));
         var metrics = httpGet("/metrics", issuer.token("ann", "admins"));
         assertTrue(metrics.contains("actd_oidc_rejected_tokens_total{reason=\"audience\"} 1"));
@@ -247,7 +252,8 @@ class OidcMemberTest {
         assertNotEquals(first, put(TestCalls.with(TestCalls.login(channel, "root"), RequestId.HEADER, id), "app/once"));
 
         assertTrue(actdctl("user add oidc:root --no-password").err().contains("cannot share its name"));
-        ExtensionGrpc.newBlockingStub(channel).logout(LogoutRequest.newBuilder().setToken(token).build());
+        ExtensionGrpc.newBlockingStub(channel)
+                .logout(LogoutRequest.newBuilder().setToken(token).build());
         assertEquals(INVALID, tryPut(token, "app/a"));
         put(renewed, "app/a");
     }
@@ -261,17 +267,20 @@ class OidcMemberTest {
         assertTrue(events.next().getCreated());
         var lock = LockRequest.newBuilder().setName(bytes("app/lock")).build();
         var held = LockGrpc.newBlockingStub(as(token)).lock(lock);
-        var waiter = LockGrpc.newFutureStub(as(issuer.token("bob", "developers"))).lock(lock);
+        var waiter =
+                LockGrpc.newFutureStub(as(issuer.token("bob", "developers"))).lock(lock);
         await("bob waits", () -> count(as(token), "app/lock") == 2);
 
         asRoot("role add unrelated", "put app/a 2");
 
         assertEquals(1, events.next().getEventsCount());
-        LockGrpc.newBlockingStub(as(token)).unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
+        LockGrpc.newBlockingStub(as(token))
+                .unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
         waiter.get(1, TimeUnit.MINUTES);
 
         await("a watch ends with its token", () -> {
-            var brief = issuer.claims("ann", "developers").expirationTime(Date.from(Instant.now().plusSeconds(2)));
+            var brief = issuer.claims("ann", "developers")
+                    .expirationTime(Date.from(Instant.now().plusSeconds(2)));
             var briefToken = TestIssuer.sign(brief, issuer.key);
             var responses = watch(briefToken, "app/a");
             try {
@@ -279,8 +288,10 @@ class OidcMemberTest {
                 return false; // the token has expired before the watch began
             } catch (StatusRuntimeException e) {
                 assertEquals(Status.Code.UNAVAILABLE, e.getStatus().getCode());
-                assertEquals(EtcdError.STREAM_TOKEN_EXPIRED.text(), e.getStatus().getDescription());
-                await("the cached token is refused", () -> tryPut(briefToken, "app/b").equals(INVALID));
+                assertEquals(
+                        EtcdError.STREAM_TOKEN_EXPIRED.text(), e.getStatus().getDescription());
+                await("the cached token is refused", () -> tryPut(briefToken, "app/b")
+                        .equals(INVALID));
                 return true;
             }
         });
@@ -372,7 +383,9 @@ class OidcMemberTest {
         var atSource = as(admin);
         flags.put("standby-of", url());
         flags.put("standby-user", "root");
-        flags.put("standby-password-file", Files.writeString(dir.resolve("password"), "pw").toString());
+        flags.put(
+                "standby-password-file",
+                Files.writeString(dir.resolve("password"), "pw").toString());
         flags.put("standby-forward-writes", "true");
         flags.putAll(MemberFlags.of("standby", dir.resolve("standby"), "http://127.0.0.1:0", TestServer.peerUrl()));
         start();

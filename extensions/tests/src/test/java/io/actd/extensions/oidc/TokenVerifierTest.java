@@ -96,7 +96,8 @@ class TokenVerifierTest {
 
         assertEquals(List.of("app"), verify(pod).roles());
         assertEquals(List.of("app"), verify(pod.claim("protected", "true")).roles());
-        assertEquals(List.of("app", "deploy"), verify(pod.claim("protected", true)).roles());
+        assertEquals(
+                List.of("app", "deploy"), verify(pod.claim("protected", true)).roles());
     }
 
     @Test

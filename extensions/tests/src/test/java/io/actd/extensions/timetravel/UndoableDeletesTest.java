@@ -27,7 +27,8 @@ class UndoableDeletesTest {
 
     private List<String> deletes() {
         var state = machine.state();
-        var anybody = new AuthChecks(state.auth(), () -> AuthInfo.ANONYMOUS, state.leases(), state.members(), AuthChecks.Mode.FULL);
+        var anybody = new AuthChecks(
+                state.auth(), () -> AuthInfo.ANONYMOUS, state.leases(), state.members(), AuthChecks.Mode.FULL);
         return new UndoableDeletes()
                 .of(state.current(), anybody).stream()
                         .map(each -> each.keys() + " under " + each.prefix().toStringUtf8() + " after "

@@ -117,7 +117,10 @@ class EncryptionTest {
         var empty = Files.writeString(directory.resolve("empty"), "# none\n");
         var publicFile = Files.writeString(directory.resolve("public"), key.publicKey());
         assertError("has a private key", secret, () -> PublicKeys.of(List.of(secret)));
-        assertError("has a private key", secret, () -> PublicKeys.of(List.of(key.file().toString())));
+        assertError(
+                "has a private key",
+                secret,
+                () -> PublicKeys.of(List.of(key.file().toString())));
         assertError("invalid public key", secret, () -> PublicKeys.of(List.of(key.publicKey() + "q")));
         assertError("invalid public key", secret, () -> PublicKeys.of(List.of("ssh-ed25519 AAAA")));
         assertError("it has no key", secret, () -> PublicKeys.of(List.of(empty.toString())));

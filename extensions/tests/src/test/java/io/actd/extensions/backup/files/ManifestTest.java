@@ -26,7 +26,8 @@ class ManifestTest {
 
     /** Returns whether each loss is at the end. */
     private static List<Boolean> lossesWithout(Manifest manifest, Path... missing) {
-        var files = ALL.stream().filter(file -> !List.of(missing).contains(file)).toList();
+        var files =
+                ALL.stream().filter(file -> !List.of(missing).contains(file)).toList();
         return Manifest.losses(manifest.bytes(), files, BACKUP).stream()
                 .map(Backup.Loss::isAtEnd)
                 .toList();

@@ -115,7 +115,8 @@ class EncryptedBackupTest {
                 "0 to update, 2 to delete",
                 tool.run("undo", "k", "--to", "3", "--dry-run", from, key.decryptFlag())
                         .out());
-        assertContains("is encrypted: pass --decrypt-with", tool.run("get", "k", from).err());
+        assertContains(
+                "is encrypted: pass --decrypt-with", tool.run("get", "k", from).err());
         for (var command : List.of("verify", "list")) {
             assertContains(
                     "is not encrypted to any of the keys", actdutl("backup", command, backup, otherKey.decryptFlag()));
@@ -123,7 +124,8 @@ class EncryptedBackupTest {
         assertNoPlainCopy(backup);
         run.stop();
 
-        var changes = key.decryptWithTool(series().getFirst().changes().getLast().path());
+        var changes =
+                key.decryptWithTool(series().getFirst().changes().getLast().path());
         assertArrayEquals("actdchg1".getBytes(StandardCharsets.US_ASCII), Arrays.copyOf(changes, 8));
         assertRestoresTheSource("backup", backup, key.decryptFlag());
     }
@@ -208,8 +210,11 @@ class EncryptedBackupTest {
         assertContains("has a backup that is not encrypted", runFails(plain.toString(), key.encryptFlag()));
         assertContains("is not encrypted, although", restore("backup", plain, key.decryptFlag()));
 
-        var snapshot = new BackupDirectory(plain).series().getFirst().snapshots().getFirst();
-        Files.copy(snapshot.path(), series().getFirst().directory().resolve(snapshot.path().getFileName()));
+        var snapshot =
+                new BackupDirectory(plain).series().getFirst().snapshots().getFirst();
+        Files.copy(
+                snapshot.path(),
+                series().getFirst().directory().resolve(snapshot.path().getFileName()));
         assertContains("is not encrypted, although", restore("backup", backup, key.decryptFlag()));
         assertContains("is encrypted: pass --decrypt-with", restore("backup", backup));
     }
@@ -238,8 +243,8 @@ class EncryptedBackupTest {
                 log.clear();
                 put();
                 var spool = new Spool(url, directory.resolve(machine), log::add);
-                var uploader =
-                        new BackupUploader(spool, Duration.ofSeconds(1), 1 << 30, RetentionPolicy.parse("0h"), log::add);
+                var uploader = new BackupUploader(
+                        spool, Duration.ofSeconds(1), 1 << 30, RetentionPolicy.parse("0h"), log::add);
                 var run = new Run(uploader, Duration.ofSeconds(1), key);
                 run.await(() -> log.stream().anyMatch(line -> line.startsWith("uploaded the snapshot")));
                 put();
@@ -256,7 +261,8 @@ class EncryptedBackupTest {
             assertRestoresTheSource("backup", url, key.decryptFlag());
 
             try (var bucket = Backup.open(url, log::add)) {
-                s3.delete("encrypted/" + bucket.series().getFirst().changes().getLast().path());
+                s3.delete("encrypted/"
+                        + bucket.series().getFirst().changes().getLast().path());
             }
             assertContains("the last change file", actdutl("backup", "verify", url, key.decryptFlag()));
         }
