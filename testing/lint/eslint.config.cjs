@@ -2,7 +2,7 @@ const js = require("@eslint/js");
 const globals = require("globals");
 
 // The console runs in a browser, and everything else in Node.
-const consoleSources = ["**/console/ui/**"];
+const consoleSources = ["**/console/ui/**", "**/oidc/ui/**"];
 
 module.exports = [
   js.configs.recommended,

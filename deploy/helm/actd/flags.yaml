@@ -140,12 +140,14 @@ nospace-exempt-prefixes: list
 oidc-algorithms: list
 oidc-audience: list
 oidc-ca-file: string
+oidc-client-id: string
 oidc-clock-skew: duration
 oidc-issuer: string
 oidc-issuer-token-file: string
 oidc-jwks-url: string
 oidc-refresh-interval: duration
 oidc-roles-file: string
+oidc-scopes: list
 oidc-user-claim: string
 peer-auto-tls: bool
 peer-cert-allowed-cn: list

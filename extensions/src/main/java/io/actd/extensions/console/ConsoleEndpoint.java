@@ -70,6 +70,7 @@ record ConsoleEndpoint(ActorSystem<?> system) implements HttpHandler {
             "roles.js",
             "services.js",
             "snapshot.js",
+            "sso.js",
             "transfer.js",
             "tree.js",
             "undo.js",

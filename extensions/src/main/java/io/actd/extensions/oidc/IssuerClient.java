@@ -22,6 +22,7 @@ import java.security.cert.X509Certificate;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -29,8 +30,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /**
- * Fetches the issuer's keys. Each fetch reads the CA file and the token file again, because both are rotated. It
- * follows no redirect. The retriever of Nimbus does, and has no limit on the time of a whole response.
+ * Fetches the issuer's keys and endpoints. Each fetch reads the CA file and the token file again, because both are
+ * rotated. It follows no redirect. The retriever of Nimbus does, and has no limit on the time of a whole response.
  */
 record IssuerClient(OidcSettings settings) {
     static final int MAX_RESPONSE_BYTES = 256 << 10;
@@ -39,19 +40,42 @@ record IssuerClient(OidcSettings settings) {
     private static final String DISCOVERY_PATH = "/.well-known/openid-configuration";
     private static final int HTTPS_PORT = 443;
 
+    @FunctionalInterface
+    private interface Requests<T> {
+        T send(HttpClient http) throws IOException, InterruptedException, ParseException;
+    }
+
     /**
      * Returns the public keys that the issuer publishes now. Blocking I/O.
      *
      * @throws IOException with a message for the operator
      */
     JWKSet fetchKeys() throws IOException, InterruptedException {
+        return fetch(http -> {
+            var url = settings.jwksUrl() != null ? settings.jwksUrl() : urlIn(discover(http), "jwks_uri");
+            return JWKSet.parse(get(http, url)).toPublicJWKSet();
+        });
+    }
+
+    /**
+     * Returns the endpoints that the issuer publishes now. Blocking I/O.
+     *
+     * @throws IOException with a message for the operator
+     */
+    LoginEndpoints fetchLoginEndpoints() throws IOException, InterruptedException {
+        return fetch(http -> {
+            var document = discover(http);
+            return new LoginEndpoints(urlIn(document, "authorization_endpoint"), urlIn(document, "token_endpoint"));
+        });
+    }
+
+    private <T> T fetch(Requests<T> requests) throws IOException, InterruptedException {
         var http = HttpClient.newBuilder()
                 .sslContext(tls())
                 .version(HttpClient.Version.HTTP_1_1)
                 .build();
         try {
-            var url = settings.jwksUrl() != null ? settings.jwksUrl() : discover(http);
-            return JWKSet.parse(get(http, url)).toPublicJWKSet();
+            return requests.send(http);
         } catch (ParseException e) {
             throw new IOException("the issuer's response is malformed: " + e.getMessage(), e);
         } finally {
@@ -59,18 +83,26 @@ record IssuerClient(OidcSettings settings) {
         }
     }
 
-    /** Returns the URL of the keys (OpenID Connect Discovery 1.0, §4). */
-    private URI discover(HttpClient http) throws IOException, InterruptedException, ParseException {
-        var url = URI.create(CharMatcher.is('/').trimTrailingFrom(settings.issuer()) + DISCOVERY_PATH);
+    /** Returns the issuer's description of itself (OpenID Connect Discovery 1.0, §4). */
+    private Map<String, Object> discover(HttpClient http) throws IOException, InterruptedException, ParseException {
+        var url = discoveryUrl();
         var document = JSONObjectUtils.parse(get(http, url));
         var issuer = JSONObjectUtils.getString(document, "issuer");
         if (!settings.issuer().equals(issuer)) {
             throw new IOException(
                     url + " names the issuer " + issuer + ", which differs from --" + OidcSettings.ISSUER);
         }
+        return document;
+    }
+
+    private URI discoveryUrl() {
+        return URI.create(CharMatcher.is('/').trimTrailingFrom(settings.issuer()) + DISCOVERY_PATH);
+    }
+
+    private URI urlIn(Map<String, Object> document, String field) throws IOException, ParseException {
         try {
-            var keys = String.valueOf(JSONObjectUtils.getString(document, "jwks_uri"));
-            return OidcSettings.httpsUrl("the jwks_uri of " + url, keys);
+            var text = String.valueOf(JSONObjectUtils.getString(document, field));
+            return OidcSettings.httpsUrl("the " + field + " of " + discoveryUrl(), text);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }

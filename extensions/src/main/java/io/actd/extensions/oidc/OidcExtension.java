@@ -48,6 +48,7 @@ public final class OidcExtension implements Extension, CallListener {
         setup.setExternalTokens(new OidcTokens(settings, keys, roles, clock, reporter));
         setup.addCallListener(this);
         setup.addKeyFileCheck(report -> checkFiles(settings, report));
+        setUpLogin(setup, settings, reporter);
 
         var reloader = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().name("oidc-roles").daemon().factory());
@@ -59,6 +60,15 @@ public final class OidcExtension implements Extension, CallListener {
             keys.stop();
             reloader.shutdown();
         });
+    }
+
+    private static void setUpLogin(MemberSetup setup, OidcSettings settings, OidcReporter reporter) {
+        var login = settings.login();
+        if (login == null) return;
+        var discovery = new LoginDiscovery(settings, reporter);
+        setup.addHttpHandler(processor -> new LoginPage(processor.system(), settings, login, discovery));
+        setup.onOpened(member -> discovery.start());
+        setup.onClosed(discovery::stop);
     }
 
     /** A member that reopens does not validate its flags again. */

@@ -18,10 +18,11 @@ import org.slf4j.LoggerFactory;
 final class OidcReporter {
     private static final Logger log = LoggerFactory.getLogger(OidcReporter.class);
     private static final int MAX_DETAIL_CHARS = 500;
+    private static final double WARNINGS_PER_SECOND = 1.0 / 60;
 
     private record Problem(CounterDataPoint count, RateLimiter warnings) {
         Problem(CounterDataPoint count) {
-            this(count, RateLimiter.create(1.0 / 60));
+            this(count, RateLimiter.create(WARNINGS_PER_SECOND));
         }
 
         /** Counts an occurrence, and returns whether to log it. */
@@ -35,6 +36,7 @@ final class OidcReporter {
     private final Map<Reason, Problem> rejections = new EnumMap<>(Reason.class);
     private final Problem failedFetch;
     private final GaugeDataPoint lastFetch;
+    private final RateLimiter discoveryWarnings = RateLimiter.create(WARNINGS_PER_SECOND);
 
     OidcReporter(MetricRegistry registry, Clock clock) {
         this.clock = clock;
@@ -63,6 +65,11 @@ final class OidcReporter {
     void onFetchFailed(String error) {
         if (!failedFetch.occur()) return;
         log.atWarn().addKeyValue("error", printable(error)).log("cannot fetch the keys of the OIDC issuer");
+    }
+
+    void onDiscoveryFailed(String error) {
+        if (!discoveryWarnings.tryAcquire()) return;
+        log.atWarn().addKeyValue("error", printable(error)).log("cannot find the login of the OIDC issuer");
     }
 
     /** The text quotes what a stranger or the issuer has sent. */

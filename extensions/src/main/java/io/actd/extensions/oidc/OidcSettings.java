@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * empty.
  *
  * @param issuer is compared with the claim {@code iss} as text
+ * @param audiences include the client ID
  */
 record OidcSettings(
         String issuer,
@@ -30,9 +32,15 @@ record OidcSettings(
         @Nullable Path caFile,
         @Nullable URI jwksUrl,
         @Nullable Path issuerTokenFile,
-        Duration refreshInterval) {
+        Duration refreshInterval,
+        @Nullable Login login) {
+    /** What the console's login asks the issuer for. */
+    record Login(String clientId, List<String> scopes) {}
+
     static final String ISSUER = "oidc-issuer";
     static final String AUDIENCE = "oidc-audience";
+    static final String CLIENT_ID = "oidc-client-id";
+    static final String SCOPES = "oidc-scopes";
     static final String ROLES_FILE = "oidc-roles-file";
     static final String USER_CLAIM = "oidc-user-claim";
     static final String ALGORITHMS = "oidc-algorithms";
@@ -43,7 +51,7 @@ record OidcSettings(
     static final String REFRESH_INTERVAL = "oidc-refresh-interval";
 
     private static final List<String> NEED_AN_ISSUER =
-            List.of(AUDIENCE, ROLES_FILE, CA_FILE, JWKS_URL, ISSUER_TOKEN_FILE);
+            List.of(AUDIENCE, CLIENT_ID, ROLES_FILE, CA_FILE, JWKS_URL, ISSUER_TOKEN_FILE);
 
     /** All are asymmetric. With HMAC, whoever knows the published key could sign. */
     private static final List<String> SUPPORTED_ALGORITHMS =
@@ -64,8 +72,10 @@ record OidcSettings(
             return Optional.empty();
         }
         checkArgument(httpsUrl("--" + ISSUER, issuer).getRawQuery() == null, "--%s must not have a query", ISSUER);
-        var audiences = Set.copyOf(flags.list(AUDIENCE));
-        checkArgument(!audiences.isEmpty() && !audiences.contains(""), "--%s needs --%s", ISSUER, AUDIENCE);
+        var audiences = Stream.concat(flags.list(AUDIENCE).stream(), flags.optional(CLIENT_ID).stream())
+                .collect(Collectors.toUnmodifiableSet());
+        checkArgument(!audiences.isEmpty(), "--%s needs --%s or --%s", ISSUER, AUDIENCE, CLIENT_ID);
+        checkArgument(!audiences.contains(""), "--%s has an empty value", AUDIENCE);
         checkArgument(!flags.text(ROLES_FILE).isEmpty(), "--%s needs --%s", ISSUER, ROLES_FILE);
         checkArgument(!flags.text(USER_CLAIM).isEmpty(), "--%s is empty", USER_CLAIM);
         var skew = flags.duration(CLOCK_SKEW);
@@ -84,7 +94,15 @@ record OidcSettings(
                         .map(url -> httpsUrl("--" + JWKS_URL, url))
                         .orElse(null),
                 flags.optional(ISSUER_TOKEN_FILE).map(Path::of).orElse(null),
-                interval));
+                interval,
+                flags.optional(CLIENT_ID)
+                        .map(id -> new Login(id, scopes(flags.list(SCOPES))))
+                        .orElse(null)));
+    }
+
+    private static List<String> scopes(List<String> names) {
+        checkArgument(names.contains("openid"), "--%s must be separated by commas, and include openid", SCOPES);
+        return names;
     }
 
     private static Set<JWSAlgorithm> algorithms(List<String> names) {
@@ -97,7 +115,7 @@ record OidcSettings(
     }
 
     /**
-     * Parses a URL from which keys may come.
+     * Parses a URL of the issuer.
      *
      * @param source where the text is from, for the message
      * @throws IllegalArgumentException unless it is an https URL with a host, and without a password or a fragment

@@ -8,7 +8,8 @@
  *                                IssuerKeys ← IssuerClient ← issuer
  * </pre>
  *
- * <p>Only the thread of {@code IssuerKeys} talks to the issuer. Nothing here is replicated.
+ * <p>{@code LoginPage} serves the page with which the console gets a token. In a member, only the threads of
+ * {@code IssuerKeys} and {@code LoginDiscovery} talk to the issuer. Nothing here is replicated.
  */
 @NullMarked
 package io.actd.extensions.oidc;

@@ -171,6 +171,11 @@ public final class Browser implements AutoCloseable {
         return driver.executeScript(script, arguments);
     }
 
+    /** Waits until the windows that the page has opened are closed. */
+    public void seesOneWindow() {
+        await("there is one window", () -> driver.getWindowHandles().size() == 1);
+    }
+
     /** The exceptions and policy violations since the last call. Failed requests are left out. */
     public List<String> errors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()

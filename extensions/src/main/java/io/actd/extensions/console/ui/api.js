@@ -9,11 +9,12 @@ const UNAVAILABLE = 14;
 const UNAUTHENTICATED = 16;
 /** The console knows its user only from a login, so the browser's certificate must not name another one. */
 const WITHOUT_CERTIFICATE = { 'Grpc-Metadata-Grpcgateway-Accept': '*/*' };
+const REQUIRE_LEADER = { 'Grpc-Metadata-hasleader': 'true' };
 
 export const state = {
   /**
-   * { name, token, roles, readable, statusOnly }; null if authentication is disabled. `readable` is null if all keys are.
-   * `statusOnly` is set after a login without a quorum.
+   * { name, token, roles, readable, statusOnly, external }; null if authentication is disabled. `readable` is null if all keys are.
+   * `statusOnly` is set after a login without a quorum, and `external` after one at an OpenID Connect issuer.
    */
   user: JSON.parse(sessionStorage.getItem('actd.user')),
   needsLogin: false,
@@ -147,13 +148,22 @@ export const authenticate = (name, password) => call('auth/authenticate', { name
 export async function login(name, password) {
   let user;
   try {
-    const { token } = await call('auth/authenticate', { name, password }, { token: null, headers: { 'Grpc-Metadata-hasleader': 'true' } });
+    const { token } = await call('auth/authenticate', { name, password }, { token: null, headers: REQUIRE_LEADER });
     user = await readUser(name, token);
   } catch (error) {
     if (error.code !== undefined && error.code !== UNAVAILABLE) throw error;
     const { token } = await call('actd/status-authenticate', { name, password }, { token: null });
     user = { name, token, roles: [], readable: [], statusOnly: true };
   }
+  beginSession(user);
+}
+
+/** Logs in with the token of an OpenID Connect issuer. The member checks it when it is asked for the user's roles. */
+export async function loginWithToken(name, token) {
+  beginSession({ ...(await readUser(name, token, REQUIRE_LEADER)), external: true });
+}
+
+function beginSession(user) {
   sessionStorage.removeItem('actd.logout');
   setUser(user, { needsLogin: false, statusError: null, generation: state.generation + 1 });
 }
@@ -169,7 +179,8 @@ export async function replaceSession(action) {
 
 /** Reads the user's own roles and permissions again. If they have changed, all queries run again. */
 export async function refreshUser() {
-  const user = await readUser(state.user.name, state.user.token);
+  const { name, token, external } = state.user;
+  const user = { ...(await readUser(name, token)), external };
   if (user.token !== state.user?.token || JSON.stringify(user) === JSON.stringify(state.user)) return;
   setUser(user, { generation: state.generation + 1 });
 }
@@ -189,13 +200,19 @@ export function setUser(user, changes) {
   update({ user, ...changes });
 }
 
-async function readUser(name, token) {
-  const { roles = [] } = await call('auth/user/get', { name }, { token });
-  const granted = await Promise.all(roles.map(role => readRole(role, { token })));
+async function readUser(name, token, headers) {
+  const { roles = [] } = await call('auth/user/get', { name }, { token, headers });
+  const granted = await Promise.all(roles.map(role => readRole(role, { token }).catch(emptyIfMissing)));
   const permissions = granted.flatMap(role => role.permissions);
   const rights = granted.flatMap(role => role.right ?? []);
   const readable = outermost(permissions.filter(({ type }) => type !== 'WRITE'));
   return { name, token, roles, rights, readable: readable.some(range => prefixOf(range) === '') ? null : readable };
+}
+
+/** The rules for an issuer's tokens may name a role that does not exist. */
+function emptyIfMissing(error) {
+  if (!/role name not found/.test(error.message)) throw error;
+  return { permissions: [] };
 }
 
 function within(inner, outer) {

@@ -11,6 +11,7 @@ import { Maintenance } from './maintenance.js';
 import { Overview, health, memberName } from './overview.js';
 import { Pekko } from './pekko.js';
 import { Services } from './services.js';
+import { SingleSignOn } from './sso.js';
 import { Usage } from './usage.js';
 import { FallbackNotice } from './users.js';
 
@@ -119,7 +120,8 @@ function Login() {
       ${logoutFailure && html`<p class="notice warn">
         This browser has forgotten your token, but it may stay valid until it expires: ${logoutFailure}
       </p>`}
-      <label>User<input name="user" defaultValue=${state.user?.name} autocomplete="username" required autofocus /></label>
+      <${SingleSignOn} />
+      <label>User<input name="user" defaultValue=${state.user?.external ? '' : state.user?.name} autocomplete="username" required autofocus /></label>
       <label>Password<input name="password" type="password" autocomplete="current-password" required /></label>
       ${!isSecureContext && html`<p class="notice warn">This connection is not encrypted.</p>`}
       <${ErrorNotice} error=${submit.error} />

@@ -76,7 +76,8 @@ class IssuerKeysTest {
                 caFile,
                 jwksUrl,
                 tokenFile,
-                Duration.ofDays(1));
+                Duration.ofDays(1),
+                null);
     }
 
     private JWKSet fetch() throws Exception {
@@ -112,6 +113,30 @@ class IssuerKeysTest {
         assertFetchFails("status 302");
         issuer.status = 401;
         assertFetchFails("--oidc-issuer-token-file");
+    }
+
+    private LoginEndpoints fetchLoginEndpoints(String authorization, String token) throws Exception {
+        issuer.discovery = """
+                {"issuer": "%s", "jwks_uri": "%<s/keys", "authorization_endpoint": "%s", "token_endpoint": "%s"}
+                """.formatted(issuer.url, authorization, token);
+        return new IssuerClient(settings()).fetchLoginEndpoints();
+    }
+
+    @Test
+    void loginEndpointWithoutHttps_isRefusedWhileTheKeysWork() throws Exception {
+        var script = assertThrows(IOException.class, () -> fetchLoginEndpoints("javascript:void(0)", issuer.url));
+        var plain = assertThrows(IOException.class, () -> fetchLoginEndpoints(issuer.url, "http://127.0.0.1/token"));
+
+        assertTrue(script.getMessage().startsWith("the authorization_endpoint of"), script.getMessage());
+        assertTrue(plain.getMessage().startsWith("the token_endpoint of"), plain.getMessage());
+        assertEquals(1, fetch().size());
+    }
+
+    @Test
+    void tokenEndpointWithSeparators_staysOneSourceOfThePolicy() throws Exception {
+        var endpoints = fetchLoginEndpoints(issuer.url, issuer.url + "/a;b,c?tenant=d");
+
+        assertEquals(issuer.url + "/a%3Bb%2Cc", endpoints.tokenSource());
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.ImmutableList;
 import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.cli.actdctl.TestServer;
 import io.actd.extensions.backup.tool.ContinuousBackup;
@@ -18,11 +19,14 @@ import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleGetRequest;
 import io.actd.protocol.api.AuthUserGetRequest;
 import io.actd.protocol.api.AuthUserListRequest;
+import io.actd.protocol.api.DefragmentRequest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.SnapshotRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
@@ -96,6 +100,7 @@ class OidcMemberTest {
                 - {role: app, claims: {groups: developers}}
                 - {role: other, claims: {groups: others}}
                 - {role: root, claims: {groups: admins}}
+                - {role: 'actd:backup', claims: {groups: backups}}
                 """);
         flags.putAll(MemberFlags.of("default", dir.resolve("member"), "http://127.0.0.1:0", TestServer.peerUrl()));
         flags.put("bcrypt-cost", "4");
@@ -256,6 +261,34 @@ class OidcMemberTest {
                 .logout(LogoutRequest.newBuilder().setToken(token).build());
         assertEquals(INVALID, tryPut(token, "app/a"));
         put(renewed, "app/a");
+    }
+
+    @Test
+    void scopesWithoutOpenid_failTheStart() {
+        flags.put("oidc-client-id", "console");
+        flags.put("oidc-scopes", "email,groups");
+
+        var message = assertThrows(IllegalArgumentException.class, this::start).getMessage();
+
+        assertTrue(message.contains("include openid"), message);
+    }
+
+    @Test
+    void roleThatIsARight_allowsOnlyItsJob() throws Exception {
+        startWithRoles();
+        var developer = MaintenanceGrpc.newBlockingStub(as(workingToken("ann", "developers")));
+        var token = issuer.token("job", "backups");
+        var job = MaintenanceGrpc.newBlockingStub(as(token));
+        var request = SnapshotRequest.getDefaultInstance();
+        assertEquals(DENIED, errorOf(() -> job.snapshot(request).next()), "the name alone gives no right");
+
+        asRoot("role add actd:backup");
+        var chunks = ImmutableList.copyOf(job.snapshot(request));
+
+        assertTrue(chunks.getFirst().getBlob().size() > 0);
+        assertEquals(DENIED, errorOf(() -> developer.snapshot(request).next()));
+        assertEquals(DENIED, errorOf(() -> job.defragment(DefragmentRequest.getDefaultInstance())));
+        assertEquals(DENIED, tryPut(token, "app/a"));
     }
 
     @Test

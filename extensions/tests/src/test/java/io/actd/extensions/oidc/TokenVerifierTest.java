@@ -64,7 +64,8 @@ class TokenVerifierTest {
                 null,
                 null,
                 null,
-                Duration.ofMinutes(5));
+                Duration.ofMinutes(5),
+                null);
         return new TokenVerifier(settings).verify(token, keys, MAPPING, NOW.toEpochMilli());
     }
 
