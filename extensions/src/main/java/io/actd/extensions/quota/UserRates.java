@@ -64,12 +64,16 @@ final class UserRates {
             }
         }
         if (longest != null) return longest;
+        take(needed, limits, requestBytes);
+        return null;
+    }
+
+    private void take(List<TokenBucket> needed, RoleQuota limits, int requestBytes) {
         for (var bucket : needed) {
             if (bucket.rate.applyAsLong(limits) > 0) bucket.taken += bucket == bytes ? requestBytes : 1;
         }
         long byteRate = limits.getMaxWriteBytesPerSecond();
         secondsToRest = byteRate == 0 ? 1 : Math.max(1, bytes.taken / byteRate);
-        return null;
     }
 
     /** Returns whether all buckets are full again, so that forgetting them gives the user nothing. */

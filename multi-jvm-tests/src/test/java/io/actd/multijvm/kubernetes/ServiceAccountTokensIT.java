@@ -32,8 +32,9 @@ class ServiceAccountTokensIT {
         String web;
         try (var api = new KubeApiServer(files, store)) {
             api.kubectl("create", "namespace", "shop");
-            for (var name : List.of("web", "stranger", "actd"))
+            for (var name : List.of("web", "stranger", "actd")) {
                 api.kubectl("-n=shop", "create", "serviceaccount", name);
+            }
             var roles = Files.writeString(files.resolve("roles.yaml"), """
                     - role: app
                       claims:

@@ -169,8 +169,7 @@ public final class WatchCommand extends ClientCommand {
                     if (next.getCanceled()) throw canceled(next);
                     started = true;
                     var unseen = position.advance(next);
-                    boolean wanted = next.getEventsCount() > 0 || options.progressNotify || next.getWatchId() < 0;
-                    if (unseen != null && wanted) printEvents(unseen, options.command);
+                    if (unseen != null && isWanted(next, options)) printEvents(unseen, options.command);
                 }
             } catch (RpcException e) {
                 if (e.code() != Code.UNAVAILABLE || !(started || EtcdError.isRefusal(e.text()))) throw e;
@@ -179,6 +178,10 @@ public final class WatchCommand extends ClientCommand {
             }
             Thread.sleep(RETRY_DELAY_MILLIS);
         }
+    }
+
+    private static boolean isWanted(WatchResponse response, WatchCommand options) {
+        return response.getEventsCount() > 0 || options.progressNotify || response.getWatchId() < 0;
     }
 
     private static CommandException canceled(WatchResponse last) {

@@ -141,8 +141,9 @@ class LogReadersTest {
                 var root = client(member, "root");
                 var stranger = client(member, "")) {
             long index = root.call(method, after(0)).getAfterIndex();
-            for (int i = 0; i < 50; i++)
+            for (int i = 0; i < 50; i++) {
                 index += root.call(method, after(index)).getEntriesCount();
+            }
             for (int i = 0; i < 2; i++) assertThrows(RpcException.class, () -> stranger.call(method, after(1)));
         }
         var lines = Files.readAllLines(audit).stream().map(Json::parse).toList();
