@@ -78,10 +78,22 @@ tls:
     # Further names for the certificate from cert-manager.
     extraDnsNames: []
     requireClientCertificates: false
+    # The URI name in this certificate, such as a SPIFFE ID. The chart requests it from cert-manager.
+    uri: ""
+    # The next three need requireClientCertificates (docs/operations/workload-identity.md).
+    # Which name in a client's certificate is the user: cn, uri or uri-or-cn. Empty: cn.
+    userFrom: ""
+    # Only certificates with one of these URIs, or with uri, can connect. A final /* stands for all paths below. Empty: all of the CA.
+    allowedUris: []
+    # Whether a certificate also logs in to the JSON gateway and the plain HTTP API.
+    httpLogin: false
   # With neither, peers use self-signed certificates, and only the peer secret authenticates them.
   peer:
     existingSecret: ""
     issuerRef: {}
+    # As for the clients.
+    uri: ""
+    allowedUris: []
 
 peerSecret:
   # A Secret with the key "secret", of at least 32 random characters. Empty: generated once. Set it if you deploy with helm template.
@@ -92,6 +104,23 @@ auth:
   enabled: false
   # A Secret with root's password under the key "password". Empty: generated once. Set it if you deploy with helm template.
   existingSecret: ""
+
+# The members accept the tokens of one OpenID Connect issuer (docs/operations/oidc.md). Needs auth.enabled.
+oidc:
+  # The https URL in the claim iss. Empty: none, or with serviceAccounts, https://kubernetes.default.svc.CLUSTER_DOMAIN.
+  issuer: ""
+  # The issuer is this Kubernetes cluster. The members get a token for its API server, and fetch the keys there.
+  serviceAccounts: false
+  # Required with an issuer. Choose one that no other service or release uses.
+  audiences: []
+  # Each is like {role: app, claims: {groups: developers}}. A change restarts no pod.
+  rules: []
+  # A ConfigMap with the issuer's CA under the key ca.crt. Empty: the JVM's trust store.
+  caConfigMap: ""
+
+auditLog:
+  # The members write the audit log to stdout. The flags audit-log-kinds and audit-log-prefixes select the requests.
+  enabled: false
 
 # A new release follows a running etcd or actd, its source, until it takes over. If the source has authentication, set auth.enabled,
 # and put the password of the source's root in auth.existingSecret.
@@ -104,6 +133,10 @@ standby:
   existingSecret: ""
   # If false, that Secret needs only ca.crt.
   clientCertificate: true
+  # The user as which the members log in to the source, such as one with the role actd:standby. Empty: root, if auth.enabled is set.
+  user: ""
+  # A Secret with that user's password under the key "password".
+  passwordSecret: ""
 
 # Kubernetes does not allow changing these for an existing StatefulSet.
 persistence:
@@ -143,6 +176,13 @@ networkPolicy:
   metricsFrom: []
   # Further ingress rules for the members, such as for the port of a sidecar.
   extraIngress: []
+  egress:
+    # The members can then reach only each other, port 53 for DNS, and what the two lists of egress rules allow.
+    enabled: false
+    # For the OIDC issuer, such as {to: [{ipBlock: {cidr: 192.0.2.7/32}}], ports: [{port: 443}]}.
+    issuer: []
+    # For the source of a standby, for the API server if the members read their zone from the node, and for sidecars.
+    extra: []
 
 # For the members.
 podAnnotations: {}
@@ -186,7 +226,7 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
 
-# The Job that applies the membership settings and enables authentication.
+# The Job that applies the membership settings, and adds backup.user and monitoring.user.
 setup:
   podAnnotations: {}
   env: []
@@ -207,6 +247,12 @@ backup:
   # Empty: keep everything.
   keep: 24h,7d,4w
   snapshotEvery: 24h
+  # The setup Job adds this user with only the role actd:backup, and the backup logs in as it. Needs auth.enabled. Empty: root.
+  user: ""
+  # A Secret with that user's password under the key "password". Empty: generated once. Set it if you deploy with helm template.
+  passwordSecret: ""
+  # Public keys of age, such as age1ql3z... A destination has either plain files or encrypted ones (docs/operations/encryption.md).
+  encryptTo: []
   # Further arguments of actdctl backup run.
   extraArgs: []
   # The limit is that of a member, because the verification before a restore loads the store in this pod.
@@ -233,15 +279,24 @@ backup:
   sidecars: []
 
 restore:
-  # A backup's destination, or a snapshot /backup/NAME.db. While it is set, no member runs, and a Job fills the first member's volume.
+  # A backup's destination, or a snapshot /backup/NAME.db[.age]. While it is set, no member runs, and a Job fills the first member's volume.
   from: ""
   # Further arguments of the restore, such as [--at=2026-12-19T10:42:30].
   extraArgs: []
+  # For an encrypted backup: a Secret with the private keys under the key "key". Only the restore mounts it.
+  decryptionSecret: ""
+  # Empty: those of a member. A decrypted snapshot is kept in memory, and counts against the limit.
+  resources: {}
 
 # The labels are those by which your Prometheus Operator or Grafana selects the object.
 monitoring:
+  # The name in the client certificate of Prometheus. The setup Job gives this user the role actd:monitor, and the members also serve
+  # metrics with TLS on port 2382. Needs auth.enabled and tls.client.requireClientCertificates.
+  user: ""
   podMonitor:
     enabled: false
+    # A Secret with the certificate of monitoring.user under tls.crt and tls.key, and the members' CA under ca.crt. Empty: no login.
+    certificateSecret: ""
     interval: 30s
     labels: {}
     # The alerts need the labels job and instance as the chart sets them.

@@ -103,6 +103,11 @@ https://{{ last . }}.{{ include "actd.domain" (first .) }}:2380
 {{ .Values.auth.existingSecret | default (print (include "actd.fullname" .) "-root") }}
 {{- end }}
 
+{{/* The user of the backup; empty if the backup is off or runs as root. */}}
+{{- define "actd.backupUser" -}}
+{{ if .Values.backup.enabled }}{{ .Values.backup.user | default "" }}{{ end }}
+{{- end }}
+
 {{/* The number of members that should run now. */}}
 {{- define "actd.replicas" -}}
 {{ if .Values.restore.from }}0{{ else }}{{ .Values.replicaCount }}{{ end }}

@@ -84,8 +84,8 @@ ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: {{ quote .name 
 {{- end }}
 {{- end }}
 
-{{/* The variables with which actdctl connects as root. Takes (list $ ENDPOINTS). */}}
-{{- define "actd.clientEnv" -}}
+{{/* The variables with which actdctl connects, without a user. Takes (list $ ENDPOINTS). */}}
+{{- define "actd.connectionEnv" -}}
 {{- $ := first . -}}
 - {name: ETCDCTL_ENDPOINTS, value: {{ last . | quote }}}
 {{- if include "actd.tlsSecret" (list $ "client") }}
@@ -95,6 +95,12 @@ ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: {{ quote .name 
 - {name: ETCDCTL_CERT, value: /etc/actd/client-tls/tls.crt}
 - {name: ETCDCTL_KEY, value: /etc/actd/client-tls/tls.key}
 {{- end }}
+{{- end }}
+
+{{/* The variables with which actdctl connects as root. Takes (list $ ENDPOINTS). */}}
+{{- define "actd.clientEnv" -}}
+{{- $ := first . -}}
+{{ include "actd.connectionEnv" . }}
 {{- if $.Values.auth.enabled }}
 - {name: ETCDCTL_USER, value: root}
 - name: ETCDCTL_PASSWORD
@@ -115,6 +121,15 @@ ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: {{ quote .name 
 {{- with include "actd.tlsSecret" (list . "client") }}
 - {name: client-tls, secret: {secretName: {{ quote . }}}}
 {{- end }}
+{{- end }}
+
+{{/* The mount and the volume with the password of actd.backupUser. */}}
+{{- define "actd.backupUserMount" -}}
+- {name: backup-user, mountPath: /etc/actd/backup-user, readOnly: true}
+{{- end }}
+
+{{- define "actd.backupUserVolume" -}}
+- {name: backup-user, secret: {secretName: {{ .Values.backup.passwordSecret | default (print (include "actd.fullname" .) "-backup-user") | quote }}}}
 {{- end }}
 
 {{/* The volume at /backup, which for S3 holds only what is not uploaded yet, and the extra ones. Takes (list $ LOCATION). */}}

@@ -1,6 +1,7 @@
 {{- if .Values.backup.enabled }}
 {{- $name := include "actd.fullname" . }}
 {{- $backup := .Values.backup }}
+{{- $user := include "actd.backupUser" . }}
 {{- $s3 := hasPrefix "s3://" $backup.destination }}
 {{- /* Not the Service, which would spread the backup's connections over members that have applied different entries. */}}
 {{- $endpoints := list }}
@@ -36,12 +37,21 @@ spec:
             {{- with $backup.keep }}
             - --keep={{ . }}
             {{- end }}
+            {{- range $backup.encryptTo }}
+            - --encrypt-to={{ . }}
+            {{- end }}
             {{- if $s3 }}
             - --spool-dir=/backup/spool
             {{- end }}
             {{- with $backup.extraArgs }}{{ toYaml . | nindent 12 }}{{ end }}
           env:
+            {{- if $user }}
+            {{- include "actd.connectionEnv" (list . (join "," $endpoints)) | nindent 12 }}
+            - {name: ETCDCTL_USER, value: {{ quote $user }}}
+            - {name: ETCDCTL_PASSWORD_FILE, value: /etc/actd/backup-user/password}
+            {{- else }}
             {{- include "actd.clientEnv" (list . (join "," $endpoints)) | nindent 12 }}
+            {{- end }}
             {{- with $backup.env }}{{ toYaml . | nindent 12 }}{{ end }}
           {{- with $backup.envFrom }}
           envFrom: {{- toYaml . | nindent 12 }}
@@ -55,11 +65,13 @@ spec:
           volumeMounts:
             - {name: backup, mountPath: /backup}
             {{- include "actd.clientMounts" . | nindent 12 }}
+            {{- if $user }}{{ include "actd.backupUserMount" . | nindent 12 }}{{ end }}
             {{- with $backup.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
         {{- include "actd.extraContainers" (list . $backup.sidecars) | nindent 8 }}
       volumes:
         {{- include "actd.backupVolumes" (list . $backup.destination) | nindent 8 }}
         {{- include "actd.clientVolumes" . | nindent 8 }}
+        {{- if $user }}{{ include "actd.backupUserVolume" . | nindent 8 }}{{ end }}
 {{- if not (or $s3 $backup.persistence.existingClaim) }}
 ---
 apiVersion: v1

@@ -18,6 +18,9 @@ spec:
     organizations: [actd]
   privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
   usages: [digital signature, server auth, client auth]
+  {{- with $tls.uri }}
+  uris: [{{ quote . }}]
+  {{- end }}
   dnsNames:
     - "*.{{ include "actd.domain" $ }}"
     - {{ include "actd.domain" $ }}

@@ -2,6 +2,8 @@
 {{- $member := list . "member" }}
 {{- $zoneSource := include "actd.zoneSource" . }}
 {{- $standbyTls := (include "actd.standby" . | fromYaml).existingSecret }}
+{{- $standbyPassword := (include "actd.standby" . | fromYaml).passwordSecret }}
+{{- $oidc := include "actd.oidc" . | fromYaml }}
 {{- $peerTls := include "actd.tlsSecret" (list . "peer") -}}
 apiVersion: v1
 kind: ConfigMap
@@ -89,6 +91,9 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
+            {{- if .Values.monitoring.user }}
+            - {name: metrics-tls, containerPort: 2382}
+            {{- end }}
             {{- range .Values.service.extraPorts }}
             - {name: {{ .name }}, containerPort: {{ .port }}, protocol: {{ .protocol | default "TCP" }}}
             {{- end }}
@@ -111,6 +116,19 @@ spec:
             {{- if $standbyTls }}
             - {name: standby-tls, mountPath: /etc/actd/standby-tls, readOnly: true}
             {{- end }}
+            {{- if $standbyPassword }}
+            - {name: standby-user, mountPath: /etc/actd/standby-user, readOnly: true}
+            {{- end }}
+            {{- if $oidc }}
+            # With a subPath, Kubernetes would not update the rules.
+            - {name: oidc-roles, mountPath: /etc/actd/oidc-roles, readOnly: true}
+            {{- end }}
+            {{- if $oidc.serviceAccounts }}
+            - {name: api, mountPath: /etc/actd/api, readOnly: true}
+            {{- end }}
+            {{- if $oidc.caConfigMap }}
+            - {name: oidc-ca, mountPath: /etc/actd/oidc-ca, readOnly: true}
+            {{- end }}
             {{- include "actd.clientMounts" . | nindent 12 }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
         {{- include "actd.extraContainers" (list . .Values.sidecars) | nindent 8 }}
@@ -126,7 +144,16 @@ spec:
         # The Secret may be deleted together with the source, and a finished standby starts without it.
         - {name: standby-tls, secret: {secretName: {{ quote $standbyTls }}, optional: true}}
         {{- end }}
-        {{- if eq $zoneSource "node" }}
+        {{- with $standbyPassword }}
+        - {name: standby-user, secret: {secretName: {{ quote . }}, optional: true}}
+        {{- end }}
+        {{- if $oidc }}
+        - {name: oidc-roles, configMap: {name: {{ $name }}-oidc-roles}}
+        {{- end }}
+        {{- with $oidc.caConfigMap }}
+        - {name: oidc-ca, configMap: {name: {{ quote . }}}}
+        {{- end }}
+        {{- if or (eq $zoneSource "node") $oidc.serviceAccounts }}
         - name: api
           projected:
             sources:

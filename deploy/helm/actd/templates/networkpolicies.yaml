@@ -17,10 +17,29 @@ metadata:
 spec:
   podSelector:
     matchLabels: {{- include "actd.selector" (list $ $component) | nindent 6 }}
+  {{- if and ($policy.egress).enabled (eq $component "member") }}
+  policyTypes: [Ingress, Egress]
+  egress:
+    - ports:
+        - {port: 53, protocol: UDP}
+        - {port: 53, protocol: TCP}
+    - ports:
+        - {port: 2379}
+        - {port: 2380}
+      to:
+        - podSelector:
+            matchLabels: {{- include "actd.selector" (list $ "member") | nindent 14 }}
+    {{- with $policy.egress.issuer }}{{ toYaml . | nindent 4 }}{{ end }}
+    {{- with $policy.egress.extra }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- else }}
   policyTypes: [Ingress]
+  {{- end }}
   ingress:
     - ports:
         - {port: 2381}
+        {{- if and $.Values.monitoring.user (eq $component "member") }}
+        - {port: 2382}
+        {{- end }}
       {{- with $policy.metricsFrom }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -11,7 +11,17 @@ spec:
   selector:
     matchLabels: {{- include "actd.selector" (list $ $component) | nindent 6 }}
   podMetricsEndpoints:
+    {{- if and $monitor.certificateSecret (eq $component "member") }}
+    - port: metrics-tls
+      scheme: https
+      tlsConfig:
+        serverName: {{ include "actd.fullname" $ }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
+        ca: {secret: {name: {{ quote $monitor.certificateSecret }}, key: ca.crt}}
+        cert: {secret: {name: {{ quote $monitor.certificateSecret }}, key: tls.crt}}
+        keySecret: {name: {{ quote $monitor.certificateSecret }}, key: tls.key}
+    {{- else }}
     - port: metrics
+    {{- end }}
       interval: {{ $monitor.interval }}
       relabelings:
         - {action: replace, targetLabel: job, replacement: {{ include "actd.id" $ }}{{ if eq $component "backup" }}-backup{{ end }}}

@@ -1,5 +1,6 @@
 {{- define "actd.restorePod" -}}
 {{- $from := .Values.restore.from }}
+{{- $key := .Values.restore.decryptionSecret }}
 {{- $first := print (include "actd.fullname" .) "-0" }}
 {{- $peerUrl := include "actd.peerUrl" (list . $first) -}}
 {{ include "actd.pod" (list . "restore" .Values.backup.podAnnotations) }}
@@ -7,8 +8,8 @@
   {{- include "actd.jobInitContainers" (list . .Values.backup) | nindent 2 }}
   containers:
     - name: restore
-      {{- include "actd.container" (list . .Values.resources) | nindent 6 }}
-      command: [actdutl, {{ regexMatch "^/.*[.]db$" $from | ternary "snapshot" "backup" }}, restore]
+      {{- include "actd.container" (list . (.Values.restore.resources | default .Values.resources)) | nindent 6 }}
+      command: [actdutl, {{ regexMatch "^/.*[.]db([.]age)?$" $from | ternary "snapshot" "backup" }}, restore]
       args:
         - {{ quote $from }}
         - --data-dir=/data/actd
@@ -16,8 +17,13 @@
         - --initial-cluster={{ $first }}={{ $peerUrl }}
         - --initial-advertise-peer-urls={{ $peerUrl }}
         - --initial-cluster-token={{ include "actd.id" . }}
+        {{- if $key }}
+        - --decrypt-with=/etc/actd/backup-key/key
+        {{- end }}
         {{- with .Values.restore.extraArgs }}{{ toYaml . | nindent 8 }}{{ end }}
-      {{- with .Values.backup.env }}
+      {{- $env := .Values.backup.env | default list }}
+      {{- if $key }}{{ $env = dict "name" "TMPDIR" "value" "/decrypted" | append $env }}{{ end }}
+      {{- with $env }}
       env: {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- with .Values.backup.envFrom }}
@@ -27,10 +33,19 @@
         - {name: data, mountPath: /data}
         - {name: backup, mountPath: /backup, readOnly: true}
         - {name: tmp, mountPath: /tmp}
+        {{- if $key }}
+        - {name: backup-key, mountPath: /etc/actd/backup-key, readOnly: true}
+        - {name: decrypted, mountPath: /decrypted}
+        {{- end }}
         {{- with .Values.backup.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
   volumes:
     - {name: data, persistentVolumeClaim: {claimName: data-{{ $first }}}}
     - {name: tmp, emptyDir: {}}
+    {{- with $key }}
+    - {name: backup-key, secret: {secretName: {{ quote . }}}}
+    # Keeps the decrypted snapshot off the node's disk.
+    - {name: decrypted, emptyDir: {medium: Memory}}
+    {{- end }}
     {{- include "actd.backupVolumes" (list . $from) | nindent 4 }}
 {{- end }}
 

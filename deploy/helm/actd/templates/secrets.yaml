@@ -1,6 +1,7 @@
 {{- $keys := dict }}
 {{- if not .Values.peerSecret.existingSecret }}{{ $_ := set $keys "peer" "secret" }}{{ end }}
 {{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}{{ $_ := set $keys "root" "password" }}{{ end }}
+{{- if and (include "actd.backupUser" .) (not .Values.backup.passwordSecret) }}{{ $_ := set $keys "backup-user" "password" }}{{ end }}
 {{- range $suffix, $key := $keys }}
 {{- $name := print (include "actd.fullname" $) "-" $suffix }}
 ---

@@ -21,6 +21,9 @@
 {{- $script := index . 1 }}
 {{- $arguments := last . }}
 {{- with first . -}}
+{{- /* Not for a hook, which runs before Helm has created the Secret of a new user. */}}
+{{- $addsUsers := eq $script "scripts/setup.sh" }}
+{{- $backupUser := and $addsUsers (include "actd.backupUser" .) -}}
 {{ include "actd.pod" (list . "setup" .Values.setup.podAnnotations) }}
   restartPolicy: OnFailure
   {{- include "actd.jobInitContainers" (list . .Values.setup) | nindent 2 }}
@@ -36,15 +39,24 @@
         {{- with include "actd.removedPods" . }}
         - {name: REMOVED_PODS, value: {{ quote . }}}
         {{- end }}
+        {{- with $backupUser }}
+        - {name: BACKUP_USER, value: {{ quote . }}}
+        - {name: BACKUP_PASSWORD_FILE, value: /etc/actd/backup-user/password}
+        {{- end }}
+        {{- with and $addsUsers .Values.monitoring.user }}
+        - {name: MONITOR_USER, value: {{ quote . }}}
+        {{- end }}
         {{- with .Values.setup.env }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- with .Values.setup.envFrom }}
       envFrom: {{- toYaml . | nindent 8 }}
       {{- end }}
       volumeMounts:
         {{- include "actd.clientMounts" . | nindent 8 }}
+        {{- if $backupUser }}{{ include "actd.backupUserMount" . | nindent 8 }}{{ end }}
         {{- with .Values.setup.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
   volumes:
     {{- include "actd.clientVolumes" . | nindent 4 }}
+    {{- if $backupUser }}{{ include "actd.backupUserVolume" . | nindent 4 }}{{ end }}
     {{- with .Values.setup.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}
 {{- end }}

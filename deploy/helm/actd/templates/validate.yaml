@@ -28,7 +28,7 @@
 {{- fail "the source requires a client certificate, so its standby must be protected too; set tls.client.requireClientCertificates, or auth.enabled if the source has authentication, or standby.clientCertificate=false if it requires no certificate" }}
 {{- end }}
 {{- else }}
-{{- if or (.Values.standby).existingSecret (.Values.standby).forwardWrites }}
+{{- if or (.Values.standby).existingSecret (.Values.standby).forwardWrites (.Values.standby).user }}
 {{- fail "the values of standby need standby.endpoints; without them, a new release would form an empty cluster" }}
 {{- end }}
 {{- end }}

@@ -3,6 +3,7 @@ package io.actd.multijvm.kubernetes;
 import static io.actd.multijvm.kubernetes.Tools.CHART;
 import static io.actd.multijvm.kubernetes.Tools.output;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -51,13 +52,30 @@ class ChartScriptsIT {
             var refusal = assertThrows(StatusRuntimeException.class, () -> member.put("a", "1"));
             assertTrue(refusal.getMessage().contains("user name is empty"), refusal::getMessage);
         }
-        run("sh " + CHART.resolve("scripts/setup.sh") + " --voters=5");
+        setUpWithUsers(directory);
         assertTrue(run("sh " + CHART.resolve("scripts/require-finished.sh")).contains("not a standby"));
 
         run("actdctl move-leader m5");
         var removedPods = "REMOVED_PODS='m4 never-joined m5' ";
         run(removedPods + "sh " + CHART.resolve("scripts/move-votes.sh") + " 3");
         assertEquals("m1 m2 m3", run("actdctl member list | grep false$ | cut -d , -f 3 | sort | xargs"));
+    }
+
+    private void setUpWithUsers(Path directory) throws IOException {
+        var password = Files.writeString(directory.resolve("backup-password"), "first");
+        var setup = " BACKUP_PASSWORD_FILE=" + password + " sh " + CHART.resolve("scripts/setup.sh") + " --voters=5";
+        var first = run("BACKUP_USER=backup MONITOR_USER=spiffe://example.org/prometheus" + setup);
+        assertTrue(first.contains("Roles: actd:backup\n"), first);
+        assertFalse(first.contains("Password updated"), first);
+        assertTrue(run("actdctl user get spiffe://example.org/prometheus").endsWith("Roles: actd:monitor"));
+
+        Files.writeString(password, "the second\n");
+        assertTrue(run("BACKUP_USER=backup" + setup).contains("Password updated"));
+        run("unset ETCDCTL_PASSWORD; ETCDCTL_USER=backup ETCDCTL_PASSWORD_FILE=" + password
+                + " ETCDCTL_ENDPOINTS=${ETCDCTL_ENDPOINTS%%,*} actdctl snapshot save " + directory.resolve("a.db"));
+
+        var refusal = run("! BACKUP_USER=root" + setup + " 2>&1");
+        assertTrue(refusal.contains("has other roles than actd:backup"), refusal);
     }
 
     private String run(String script) {

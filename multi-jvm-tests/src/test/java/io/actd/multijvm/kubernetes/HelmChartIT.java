@@ -66,6 +66,7 @@ class HelmChartIT {
             custom  | restore.from=s3://bucket/prefix,restore.extraArgs={--at=10:42}
             platform | restore.from=/backup/actd,zones.enabled=false
             secure  | standby.endpoints={https://a:2379,https://b:2379},standby.existingSecret=etcd,auth.existingSecret=root
+            access  | oidc.serviceAccounts=false,oidc.issuer=https://login.example.com,oidc.caConfigMap=ca,zones.source=pod
             """)
     void validValues_passLintAndStrictValidationAndRestrictedPodSecurity(String file, String settings) {
         var values = file.equals("default") ? IMAGE : values(file);
@@ -111,6 +112,18 @@ class HelmChartIT {
             standby.endpoints={http://a:1},flags.standby-of=b    | flags.standby-of conflicts
             standby.endpoints={http://a:1},auth.enabled=true     | set auth.existingSecret
             standby.endpoints={https://a:1},standby.existingSecret=etcd | set tls.client.requireClientCertificates
+            backup.enabled=true,backup.user=backup               | backup.user needs auth.enabled
+            backup.enabled=true,backup.user=root,auth.enabled=true | must not be root
+            backup.enabled=true,backup.user=b,auth.enabled=true,auth.existingSecret=r,standby.endpoints={http://a:1} | cannot add one
+            backup.encryptTo={backup.pub}                        | encryptTo
+            monitoring.user=prometheus,auth.enabled=true         | logs in by certificate
+            standby.endpoints={http://a:1},standby.user=standby  | must be set together
+            tls.client.userFrom=uri                              | needs tls.client.requireClientCertificates
+            tls.peer.existingSecret=a,tls.peer.allowedUris={spiffe://a/b} | set tls.peer.uri
+            oidc.serviceAccounts=true                            | oidc needs auth.enabled
+            oidc.serviceAccounts=true,auth.enabled=true          | set oidc.audiences
+            oidc.rules[0].role=root                              | claims
+            oidc.issuer=https://a,oidc.audiences={a},auth.enabled=true,networkPolicy.egress.enabled=true | set networkPolicy.egress.issuer
             """)
     void invalidValues_areRejected(String settings, String message) {
         assertFails(message, run("helm", "template", CHART.toString(), IMAGE, "--set=" + settings));
@@ -177,6 +190,58 @@ class HelmChartIT {
         assertEquals("proxy", backup.at("/spec/containers/1/name").asText());
         // An ordinary container would keep the Job from completing.
         assertEquals("Always", setup.at("/spec/initContainers/1/restartPolicy").asText());
+    }
+
+    @Test
+    void accessValues_upgradeAnExistingReleaseAndKeepRootFromTheBackup() {
+        var release = new Release(api, "access");
+        release.upgrade("--set=auth.enabled=true,backup.enabled=true,flags.audit-log=stderr");
+        assertContains("The backup logs in as root", release.notes());
+        release.upgrade(values("access"), "--set=flags.audit-log=null");
+
+        var backup = release.object("Deployment", "actd-backup").at("/spec/template/spec");
+        assertEquals("backup", variable(backup, "ETCDCTL_USER"));
+        assertEquals("actd-backup-user", source(backup, variable(backup, "ETCDCTL_PASSWORD_FILE")));
+        assertContains("--encrypt-to=age1", backup.toString());
+        assertFalse(backup.toString().contains("actd-root"), backup::toString);
+        var setup = release.object("Job", "actd-setup-.*").at("/spec/template/spec");
+        assertEquals("actd-backup-user", source(setup, variable(setup, "BACKUP_PASSWORD_FILE")));
+        assertEquals("spiffe://example.org/ns/prometheus", variable(setup, "MONITOR_USER"));
+
+        var member = release.object("StatefulSet", "actd").at("/spec/template/spec");
+        assertEquals("stdout", variable(member, "ETCD_AUDIT_LOG"));
+        assertEquals(
+                "spiffe://example.org/ns/*,spiffe://example.org/actd",
+                variable(member, "ETCD_CLIENT_CERT_ALLOWED_URI"));
+        assertEquals("actd-oidc-roles", source(member, variable(member, "ETCD_OIDC_ROLES_FILE")));
+        assertEquals("kube-root-ca.crt", source(member, variable(member, "ETCD_OIDC_CA_FILE")));
+        for (var pod : List.of(member, backup, setup)) {
+            assertFalse(pod.toString().contains("private-key"), pod::toString);
+        }
+        assertContains("192.0.2.7/32", release.kubectl("get", "networkpolicy/actd-member", "--output=json"));
+
+        var password = release.object("Secret", "actd-backup-user").required("data");
+        release.upgrade("--set-json=oidc.rules=[]");
+        assertEquals(
+                "[]",
+                release.object("ConfigMap", "actd-oidc-roles")
+                        .at("/data/roles.yaml")
+                        .asText());
+        assertEquals(member, release.object("StatefulSet", "actd").at("/spec/template/spec"));
+        assertEquals(password, release.object("Secret", "actd-backup-user").required("data"));
+    }
+
+    @Test
+    void encryptedSnapshot_isRestoredWithTheKeyThroughMemory() {
+        var release = new Release(api, "decrypt");
+        release.upgrade(values("access"), "--set=restore.from=/backup/a.db.age");
+        var pod = release.object("Job", "actd-restore-.*").at("/spec/template/spec");
+        assertEquals("snapshot", pod.at("/containers/0/command/1").asText());
+        assertContains("--decrypt-with=/etc/actd/backup-key/key", pod.toString());
+        assertEquals("private-key", source(pod, "/etc/actd/backup-key/key"));
+        assertEquals(
+                "Memory",
+                volume(pod, variable(pod, "TMPDIR")).at("/emptyDir/medium").asText());
     }
 
     @Test
@@ -289,6 +354,7 @@ class HelmChartIT {
             standby.existingSecret=etcd,standby.clientCertificate=false  | CACERT FORWARD_WRITES OF
             standby.existingSecret=etcd,tls.client.existingSecret=tls,tls.client.requireClientCertificates=true | CACERT CERT FORWARD_WRITES KEY OF
             standby.existingSecret=etcd,auth.enabled=true,auth.existingSecret=root | CACERT CERT FORWARD_WRITES KEY OF PASSWORD_FILE USER
+            standby.user=standby,standby.passwordSecret=standby          | FORWARD_WRITES OF PASSWORD_FILE USER
             """)
     void standby_getsTheCredentialsThatItsSourceNeeds(String settings, String flags) {
         var objects = output(run("helm", "template", CHART.toString(), IMAGE, SOURCE, "--set=" + settings));
@@ -340,6 +406,32 @@ class HelmChartIT {
         assertEquals("/readyz", backup.at("/readinessProbe/httpGet/path").asText());
         assertContains("--follow-restore", backup.path("args").toString());
         assertContains("--keep-retrying", backup.path("args").toString());
+    }
+
+    private static String variable(JsonNode pod, String name) {
+        return find(pod.at("/containers/0/env"), "name", name).path("value").asText();
+    }
+
+    /** Returns the volume that the first container mounts as a whole at this directory. */
+    private static JsonNode volume(JsonNode pod, String directory) {
+        var mount = find(pod.at("/containers/0/volumeMounts"), "mountPath", directory);
+        assertFalse(mount.has("subPath"), mount::toString);
+        return find(pod.path("volumes"), "name", mount.path("name").asText());
+    }
+
+    /** Returns the name of the Secret or ConfigMap that has this file of the first container. */
+    private static String source(JsonNode pod, String file) {
+        var volume = volume(pod, file.substring(0, file.lastIndexOf('/')));
+        return volume.has("secret")
+                ? volume.at("/secret/secretName").asText()
+                : volume.findPath("configMap").path("name").asText();
+    }
+
+    private static JsonNode find(JsonNode list, String field, String value) {
+        return list.valueStream()
+                .filter(element -> element.path(field).asText().equals(value))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + value + " in " + list));
     }
 
     private static void assertFails(String message, ExternalCommand.Result result) {
