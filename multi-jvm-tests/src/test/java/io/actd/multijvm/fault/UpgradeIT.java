@@ -1,5 +1,8 @@
 package io.actd.multijvm.fault;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.ClusterMember;
@@ -8,8 +11,15 @@ import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserGetRequest;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.auth.UserAddOptions;
 import io.actd.testkit.TestSize;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +32,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class UpgradeIT {
     private static final int WRITES = 50;
+    private static final String USER = "backup";
+    private static final String RIGHT = "actd:backup";
+    private static final String NOT_CAPABLE = "etcdserver: not capable";
+    private static final AuthUserGrantRoleRequest GRANT =
+            AuthUserGrantRoleRequest.newBuilder().setUser(USER).setRole(RIGHT).build();
 
     @RegisterExtension
     static final ClusterExtension CLUSTER = ClusterExtension.perTest();
@@ -43,6 +58,8 @@ class UpgradeIT {
         load.awaitWrites(WRITES);
 
         cluster.moveLeader(first);
+        addUser(first);
+        assertRightIsRefused(first);
         load.awaitWrites(WRITES);
         switchBuild(ServerUnderTest.ACTD, second, load);
         third.loseDisk();
@@ -57,6 +74,7 @@ class UpgradeIT {
         switchBuild(ServerUnderTest.ACTD, second, load);
         Await.until(
                 "the cluster version rises", () -> cluster.members().stream().anyMatch(UpgradeIT::hasRaisedVersion));
+        assertRightIsGranted(first);
         load.awaitWrites(WRITES);
         load.awaitExtensionsUsed();
     }
@@ -83,6 +101,37 @@ class UpgradeIT {
         member.restartAs(build);
         Await.pollSlowly(member + " passes /readyz", () -> Optional.of(member).filter(ScrapedMetrics::isReady));
         load.awaitWrites(WRITES);
+    }
+
+    private static void addUser(ClusterMember member) {
+        var user = AuthUserAddRequest.newBuilder()
+                .setName(USER)
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(true));
+        member.callUntilDone(AuthGrpc.getUserAddMethod(), user.build(), "user name already exists");
+    }
+
+    private static void assertRightIsRefused(ClusterMember member) {
+        try (var client = member.connect()) {
+            var error = assertThrows(
+                    StatusRuntimeException.class,
+                    () -> Await.retry(
+                            "the grant is answered", () -> client.call(AuthGrpc.getUserGrantRoleMethod(), GRANT)));
+            assertEquals(NOT_CAPABLE, error.getStatus().getDescription());
+        }
+        assertEquals(List.of(), roles(member));
+    }
+
+    private static void assertRightIsGranted(ClusterMember member) {
+        member.callUntilDone(AuthGrpc.getUserGrantRoleMethod(), GRANT);
+        assertEquals(List.of(RIGHT), roles(member));
+    }
+
+    private static List<String> roles(ClusterMember member) {
+        var request = AuthUserGetRequest.newBuilder().setName(USER).build();
+        try (var client = member.connect()) {
+            return Await.retry("the user is read", () -> client.call(AuthGrpc.getUserGetMethod(), request))
+                    .getRolesList();
+        }
     }
 
     private static boolean hasRaisedVersion(ClusterMember member) {
