@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 final class LoginDiscovery {
     private final OidcSettings settings;
     private final OidcReporter reporter;
-    private final Thread thread = Thread.ofPlatform().name("oidc-login").daemon().unstarted(this::keepCurrent);
+    private final Thread thread =
+            Thread.ofPlatform().name("oidc-login").daemon().unstarted(this::keepCurrent);
 
     private volatile @Nullable LoginEndpoints current;
 

@@ -51,11 +51,12 @@ record LoginPage(ActorSystem<?> system, OidcSettings settings, OidcSettings.Logi
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         request.discardEntityBytes(system);
         var endpoints = discovery.current();
-        var body = switch (request.getUri().getPathString()) {
-            case SCRIPT_PATH -> SCRIPT;
-            case CONFIG_PATH -> config(endpoints);
-            default -> PAGE;
-        };
+        var body =
+                switch (request.getUri().getPathString()) {
+                    case SCRIPT_PATH -> SCRIPT;
+                    case CONFIG_PATH -> config(endpoints);
+                    default -> PAGE;
+                };
         return CompletableFuture.completedFuture(HttpResponse.create()
                 .withEntity(body)
                 .addHeader(RawHeader.create("Content-Security-Policy", policy(endpoints)))

@@ -130,12 +130,13 @@ final class LoginIssuer implements AutoCloseable {
         if (behaviour == Behaviour.FOREIGN_CODE) request.put("code_challenge", challenge("another verifier"));
         requestsByCode.put(code, request);
         var state = "&state=" + request.get("state");
-        var response = switch (behaviour) {
-            case RESPONDS_IN_THE_QUERY -> "?code=" + code + state;
-            case DENIES -> "#error=access_denied&error_description=%3Cb%3Eno" + state;
-            case WRONG_STATE -> "#code=" + code + "&state=other";
-            default -> "#code=" + code + state;
-        };
+        var response =
+                switch (behaviour) {
+                    case RESPONDS_IN_THE_QUERY -> "?code=" + code + state;
+                    case DENIES -> "#error=access_denied&error_description=%3Cb%3Eno" + state;
+                    case WRONG_STATE -> "#code=" + code + "&state=other";
+                    default -> "#code=" + code + state;
+                };
         // As at large issuers, this cuts the window off from the console. It must find its verifier nevertheless.
         exchange.getResponseHeaders().add("Cross-Origin-Opener-Policy", "same-origin");
         exchange.getResponseHeaders().add("Content-Type", "text/html");
@@ -159,7 +160,10 @@ final class LoginIssuer implements AutoCloseable {
         var nonce = behaviour == Behaviour.WRONG_NONCE ? "other" : Objects.toString(request.get("nonce"));
         var token = idToken(nonce, behaviour == Behaviour.NO_GROUP ? "guests" : "developers", LIFETIME);
         secrets.add(token);
-        respond(exchange, 200, "{\"token_type\": \"Bearer\", \"access_token\": \"a\", \"id_token\": \"" + token + "\"}");
+        respond(
+                exchange,
+                200,
+                "{\"token_type\": \"Bearer\", \"access_token\": \"a\", \"id_token\": \"" + token + "\"}");
     }
 
     private static String challenge(String verifier) {
