@@ -35,6 +35,7 @@ import io.actd.protocol.join.ClusterInfoResponse;
 import io.actd.requests.MemberInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -100,8 +101,8 @@ final class NodeInstance {
     NodeInstance(StartPlan plan, Failpoints failpoints, HostProcess host, Consumer<Runnable> onClose)
             throws StartupException {
         var clock = host.clock();
-        var random =
-                new SplittableRandom(clock.nanoTime() ^ ProcessHandle.current().pid() << 40);
+        // Members in one JVM can read the same time. With the same seed, each would take the other for itself.
+        var random = new SplittableRandom(new SecureRandom().nextLong());
         var security = plan.security();
         this.config = plan.config();
         this.mode = plan.mode();
