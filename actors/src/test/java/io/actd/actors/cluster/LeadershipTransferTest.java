@@ -94,7 +94,12 @@ class LeadershipTransferTest {
             var restarted = cluster.followers().getFirst();
             var second = cluster.followers().getLast();
             long term = first.api().status().term();
+            var peers = first.api().connections();
+            // A voter whose last report says that it is starting ranks behind a restarted one.
+            TestCluster.await(
+                    "started", () -> !peers.healthOf(second.id).measured().getStarting());
             restarted.stop();
+            TestCluster.await("disconnected", () -> !peers.isConnected(restarted.id));
             restarted.start();
             ok(restarted.put("k", "v"));
 
