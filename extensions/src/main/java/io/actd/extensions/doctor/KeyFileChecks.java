@@ -48,8 +48,11 @@ record KeyFileChecks(Diagnosis cluster, MemberStatus member, Findings found) {
         boolean isAuthority = flag.endsWith("-ca-file") || flag.endsWith("-cacert");
         finding.setAdvice("Renew it, and replace the file and any key. The member loads them without a restart."
                         + (isAuthority ? " If no certificate depends on this CA, remove it from the file." : ""))
-                .addCommands("cp RENEWED_FILE "
-                        + flag.replace("--", "").replace('-', '_').toUpperCase(Locale.ROOT));
+                .addCommands(replaceCommand(flag));
+    }
+
+    private static String replaceCommand(String flag) {
+        return "cp RENEWED_FILE " + flag.replace("--", "").replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     /** Only warns, because the member goes on to use an outdated list. */
@@ -62,7 +65,8 @@ record KeyFileChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                         + Instant.ofEpochMilli(list.getNotAfterMillis()) + "."
                         + (cluster.namesClients() ? " Its issuer is " + list.getSubject() + "." : ""))
                 .setAdvice("The member accepts certificates that were revoked after this list was issued."
-                        + " Replace the file with the CA's current list. The member loads it without a restart.");
+                        + " Replace the file with the CA's current list. The member loads it without a restart.")
+                .addCommands(replaceCommand(list.getFlag()));
     }
 
     private void keyFile(KeyFileError file) {

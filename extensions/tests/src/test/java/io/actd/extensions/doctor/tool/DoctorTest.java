@@ -36,6 +36,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -425,6 +426,26 @@ class DoctorTest {
         follow("disk-full", sees("[disk-full]"));
         restartAll(Map.of("disk-reserve-bytes", "1000000"));
         seesNo("[disk-full]");
+    }
+
+    @Test
+    void outdatedRevocationList_isReportedUntilItIsReplaced() {
+        var ca = new TestCa(dir, "ca.crt");
+        ca.issue("m1", "m1", "127.0.0.1");
+        var now = Instant.now();
+        ca.revoke("old.crl", 99, now.minus(Duration.ofDays(8)), now.minus(Duration.ofDays(1)));
+        ca.revoke("new.crl", 99, now, now.plus(Duration.ofDays(7)));
+        placeholders.putAll(Map.of("CLIENT_CRL_FILE", dir + "/old.crl", "RENEWED_FILE", dir + "/new.crl"));
+        cluster.start(
+                1,
+                Map.of(
+                        "listen-client-urls", m(1).clientUrl + ",https://127.0.0.1:" + Ports.free(),
+                        "cert-file", dir + "/m1.crt",
+                        "key-file", dir + "/m1.key",
+                        "trusted-ca-file", dir + "/ca.crt",
+                        "client-crl-file", dir + "/old.crl"));
+        follow("crl-expiry", sees("[crl-expiry]", "is outdated", "--client-crl-file"));
+        seesNo("[crl-expiry]");
     }
 
     @Test
