@@ -43,7 +43,7 @@ class SecureClusterTutorialIT {
         assertEquals(0, result.exitCode(), result.all());
         assertTrue(result.out().contains("/app/color\nblue\n"), result.all());
         assertTrue(result.err().contains("permission denied"), result.all());
-        assertTrue(result.err().contains("certificate_unknown"), result.all());
+        assertTrue(result.err().contains("has rejected the client certificate"), result.all());
         assertEquals("PUT\n/app/color\nblue\n", Files.readString(directory.resolve("watch.log")));
         assertAuditLogNamesTheDeniedClient();
         assertBackupHasNoPlainKey();

@@ -49,6 +49,9 @@ public record TlsErrors(String caOption, String identityOption) {
             } else if (text.contains("certificate_required") || text.contains("bad_certificate")) {
                 explanation =
                         "the server requires a client certificate from a CA that it trusts: use " + identityOption;
+            } else if (text.contains("certificate_unknown")) {
+                explanation = "the server has rejected the client certificate, which may be revoked, expired or from"
+                        + " another CA; the server's log has the reason: " + text;
             }
         }
         return Optional.ofNullable(explanation);
