@@ -115,6 +115,9 @@
     <doclint>none</doclint>
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
     <aot.skip>true</aot.skip>
+    <!-- Failsafe itself ignores -DskipTests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- The tests with these tags are left out. The profiles slow and nightly add them. See docs/design/testing.md. -->
     <excluded.tags>slow,nightly</excluded.tags>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
