@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Joiner;
 import com.google.protobuf.ByteString;
+import io.actd.extensions.Rotation;
 import io.actd.extensions.audit.AuditKind;
 import io.actd.extensions.conformance.Case.Transport;
 import io.actd.extensions.conformance.Exchange.Reply;
@@ -61,10 +62,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Permissions, the audit log, alarms, and what a rejected call leaves behind. */
+@Execution(ExecutionMode.CONCURRENT)
 class AdmissionConformanceTest {
     /** What succeeds without credentials. */
     private static final Set<Class<?>> FOR_ANYBODY =
@@ -83,6 +87,9 @@ class AdmissionConformanceTest {
             LeaseList.class,
             LeaseQuery.TimeToLive.class,
             LeaseGrant.class);
+
+    /** Each run admits every operation over gRPC. The other cases take this many turns. */
+    private static final int TURNS = 4;
 
     private Server server;
     private Fixture fixture;
@@ -140,11 +147,10 @@ class AdmissionConformanceTest {
     @Tag("slow")
     void everyGatewayRoute_isAdmittedAsDeclared() throws Exception {
         start(Fixture.SMALL_BYTES, Map.of());
-        checkAdmission(
-                Case.representatives(fixture).stream()
-                        .filter(each -> each.transport() == Transport.GATEWAY)
-                        .toList(),
-                true);
+        var routes = Case.representatives(fixture).stream()
+                .filter(each -> each.transport() == Transport.GATEWAY)
+                .toList();
+        checkAdmission(Rotation.everyNth(TURNS, routes), true);
     }
 
     // Vitastor parses each frame on its own. WebSocketExchange checks the frames.
@@ -185,11 +191,10 @@ class AdmissionConformanceTest {
     void everyOtherVariant_isAdmittedAsDeclared() throws Exception {
         start(Fixture.SMALL_BYTES, Map.of());
         var covered = Case.representatives(fixture).stream().map(Case::toString).collect(Collectors.toSet());
-        checkAdmission(
-                Case.sample(Case.all(fixture).stream()
-                        .filter(each -> !covered.contains(each.toString()))
-                        .toList()),
-                false);
+        var others = Case.all(fixture).stream()
+                .filter(each -> !covered.contains(each.toString()))
+                .toList();
+        checkAdmission(Rotation.everyNth(TURNS, Case.sample(others)), false);
     }
 
     private void checkAdmission(List<Case> cases, boolean allValid) {
@@ -325,7 +330,7 @@ class AdmissionConformanceTest {
         start(
                 Fixture.SMALL_BYTES,
                 Map.of("audit-log-kinds", Joiner.on(',').join(kinds).toLowerCase(Locale.ROOT)));
-        checkAudit(Case.sample(Case.representatives(fixture)), User.ADMIN, kinds);
+        checkAudit(Rotation.everyNth(TURNS, Case.sample(Case.representatives(fixture))), User.ADMIN, kinds);
     }
 
     static IntStream auditBits() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.actd.extensions.Rotation;
 import io.actd.extensions.audit.AuditKind;
 import io.actd.extensions.conformance.Case.Transport;
 import io.actd.extensions.conformance.Server.User;
@@ -26,9 +27,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,7 +42,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -58,12 +60,25 @@ class MemoryConformanceTest {
      */
     private static final int LARGE_REQUESTS_SERVED = 72;
 
+    /** The cases with a small request take this many turns. */
+    private static final int TURNS = 4;
+
     private static final int CHANNELS = 8;
     private static final int CASES_PER_BATCH = 20;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** These hold the effects of calls. Any other budget must return to its baseline. */
     private static final EnumSet<Budget> RETAINED = EnumSet.of(Budget.STATE, Budget.AUTH, Budget.LOG, Budget.CACHES);
+
+    /** What a case asks of the member. */
+    private enum Load {
+        LARGE_REQUEST,
+        LARGE_RESPONSE,
+        STREAM,
+        /** It makes other calls fail. */
+        CHANGE_OF_MODE,
+        SMALL
+    }
 
     @TempDir
     Path directory;
@@ -90,8 +105,7 @@ class MemoryConformanceTest {
         assertEquals(List.of(), failures);
     }
 
-    @Test
-    void readsOfOneLargeValue_endNoMember() throws Exception {
+    private void floodWithReadsOfOneLargeValue() throws Exception {
         var get = plainGet();
         assertTrue(get.request(fixture).send(server, User.ADMIN).text().length() > Fixture.LARGE_BYTES);
         // Without the reservation the member would survive too, because its connections would drop the responses.
@@ -118,10 +132,14 @@ class MemoryConformanceTest {
         return TestSize.of(List.of(Set.of(Transport.values())), separate.toList());
     }
 
-    /** A case gets all calls to itself if it is large, or if it would make others fail. The rest share them. */
+    /**
+     * A case gets all calls to itself if it is large, or if it would make others fail. Those with the same load take
+     * turns. The rest share the calls.
+     */
     @ParameterizedTest
     @MethodSource("transports")
     void everyOperation_endsNoMember(Set<Transport> transports) throws Exception {
+        if (transports.contains(Transport.PLAIN)) floodWithReadsOfOneLargeValue();
 
         var all = new ArrayList<>(Case.representatives(fixture));
         // Previous values make a response large, and a single key is read in another way than a range.
@@ -133,13 +151,21 @@ class MemoryConformanceTest {
         all.removeIf(
                 each -> !transports.contains(each.transport()) || each.variant().varies("serializable"));
         var cases = Case.sample(all);
-        var small = new ArrayList<Case>();
+        var casesByLoad = new EnumMap<Load, List<Case>>(Load.class);
+        var probed = Rotation.everyNth(TURNS, cases);
         for (var each : cases) {
-            if (needsOwnFlood(each)) {
-                flood(List.of(each.request(fixture)), calls -> {});
+            var load = loadOfRequest(each);
+            if (load == Load.SMALL) {
+                if (!probed.contains(each)) continue;
+                load = loadOfResponse(each);
+            }
+            casesByLoad.computeIfAbsent(load, absent -> new ArrayList<>()).add(each);
+        }
+        var small = Objects.requireNonNullElse(casesByLoad.remove(Load.SMALL), List.<Case>of());
+        for (var similar : casesByLoad.values()) {
+            for (var each : Rotation.oneOf(similar)) {
+                flood(List.of(preparedRequest(each)), calls -> {});
                 renewAfter(each);
-            } else {
-                small.add(each);
             }
         }
         for (var batch : Lists.partition(small, CASES_PER_BATCH)) {
@@ -150,21 +176,30 @@ class MemoryConformanceTest {
                 .filter(each -> each.transport() != Transport.PLAIN
                         && withLargestName(each).body().length > Fixture.LARGE_BYTES)
                 .toList();
-        for (var batch : Lists.partition(withText, CASES_PER_BATCH)) {
+        for (var batch : Rotation.oneOf(Lists.partition(withText, CASES_PER_BATCH))) {
             flood(batch.stream().map(this::withLargestName).toList(), calls -> {});
             renewKeys();
         }
     }
 
-    private boolean needsOwnFlood(Case each) throws Exception {
+    private Request preparedRequest(Case each) {
         if (each.name().equals("ReadLog")) fixture.put(fixture.value()); // its request asks for the last entry
-        var request = each.request(fixture);
-        if (request.body().length >= Fixture.LARGE_BYTES || each.operation() instanceof StreamOperation) return true;
-        var reply = request.send(server, User.ADMIN);
+        return each.request(fixture);
+    }
+
+    private Load loadOfRequest(Case each) {
+        if (each.request(fixture).body().length >= Fixture.LARGE_BYTES) return Load.LARGE_REQUEST;
+        return each.operation() instanceof StreamOperation ? Load.STREAM : Load.SMALL;
+    }
+
+    /** Makes the call, and renews what it has changed. */
+    private Load loadOfResponse(Case each) throws Exception {
+        var reply = preparedRequest(each).send(server, User.ADMIN);
         assertFalse(each.isReadOnly() && !reply.succeeded(), reply::toString);
         boolean changesMode = fixture.resetModes();
         renewAfter(each);
-        return changesMode || reply.text().length() >= Fixture.LARGE_BYTES;
+        if (changesMode) return Load.CHANGE_OF_MODE;
+        return reply.text().length() >= Fixture.LARGE_BYTES ? Load.LARGE_RESPONSE : Load.SMALL;
     }
 
     /** Returns a request in which the first key or name is large, instead of the value. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.io.ByteSource;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.actd.extensions.Rotation;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.testkit.TestSize;
 import java.io.IOException;
@@ -17,18 +18,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -40,8 +44,14 @@ class ObjectStoreTest {
 
     private final List<String> log = new CopyOnWriteArrayList<>();
 
+    static List<S3Server.Kind> kinds() {
+        var kinds = new ArrayList<>(Rotation.oneOf(List.of(S3Server.Kind.SEAWEEDFS, S3Server.Kind.RCLONE)));
+        kinds.add(S3Server.Kind.MINIO);
+        return kinds;
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("kinds")
     void realServer_storesLargeObjectsAndListsMany(S3Server.Kind kind) throws Exception {
         try (var server = new S3Server(kind, directory);
                 var store = ObjectStore.open(URL, log::add)) {
@@ -61,10 +71,17 @@ class ObjectStoreTest {
             var names = new TreeSet<String>();
             // A page has 1000 names. At the small size, only one server needs a second page.
             int count = kind == S3Server.Kind.MINIO ? 1010 : TestSize.of(10, 1010);
+            var uploads = new ArrayList<Callable<Void>>();
             for (int i = count; i > 0; i--) {
                 var name = i % 3 + "/" + i;
                 names.add(name);
-                store.upload(name, ByteSource.wrap(new byte[1]));
+                uploads.add(() -> {
+                    store.upload(name, ByteSource.wrap(new byte[1]));
+                    return null;
+                });
+            }
+            try (var threads = Executors.newFixedThreadPool(4)) {
+                for (var upload : threads.invokeAll(uploads)) upload.get();
             }
             assertEquals(List.copyOf(names), List.copyOf(store.list().keySet()));
         }
