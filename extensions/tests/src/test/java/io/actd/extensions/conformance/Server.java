@@ -1,6 +1,6 @@
 package io.actd.extensions.conformance;
 
-import io.actd.node.Actd;
+import io.actd.extensions.SmallHeapMember;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.server.Node;
 import io.actd.persistence.environment.Failpoints;
@@ -29,12 +29,8 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -83,31 +79,11 @@ final class Server implements AutoCloseable {
 
     /** Starts the member in a JVM that exits if its 128 MiB of heap run out. */
     ExternalMember startWithSmallHeap() {
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Server.class.getName()));
-        flags(Map.of()).forEach((name, value) -> Collections.addAll(command, name, value));
-        var process = new ExternalMember(command, Map.of(), directory.resolve("log"));
+        var process = SmallHeapMember.launch("-Xmx128m", flags(Map.of()), directory.resolve("log"));
         member = process;
         process.awaitReady();
         connect();
         return process;
-    }
-
-    /** Takes the names and values of flags. The server's own main class needs Logback, which the tools do not have. */
-    public static void main(String[] args) throws Exception {
-        var flags = new HashMap<String, String>();
-        for (int i = 0; i < args.length; i += 2) flags.put(args[i], args[i + 1]);
-        var member = Actd.start(flags);
-        System.out.println("serving client traffic");
-        System.out.println(member.terminated().toCompletableFuture().join());
-        System.exit(1);
     }
 
     private Map<String, String> flags(Map<String, String> more) {

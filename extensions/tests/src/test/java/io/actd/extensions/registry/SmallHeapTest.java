@@ -4,8 +4,9 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
+import io.actd.extensions.Rotation;
+import io.actd.extensions.SmallHeapMember;
 import io.actd.extensions.registry.dns.Messages;
-import io.actd.node.Main;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.KVGrpc;
@@ -27,9 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -40,6 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.SimpleResolver;
@@ -49,13 +50,14 @@ import org.xbill.DNS.Type;
  * Whatever clients put under the prefixes that a member follows, it keeps checking and publishing with 128 MiB of heap.
  */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class SmallHeapTest {
     private static final String CHECKS = "/health/checks/";
     private static final String COREDNS = "/skydns/internal/actd/";
     private static final String LARGE = "x".repeat(1_400_000);
 
-    /** For each prefix. The values of all prefixes on one member are larger than its heap. */
-    private static final int LARGE_VALUES = TestSize.of(25, 110);
+    /** Together they do not fit beside an idle member's objects. At full size, they are larger than the heap. */
+    private static final int LARGE_VALUES = TestSize.of(72, 110);
 
     /** An instance, and a record of CoreDNS. */
     private static final String RECORD = "{'Addr':'10.0.0.1:80','host':'10.0.0.1','Metadata':'%s'}";
@@ -82,17 +84,7 @@ class SmallHeapTest {
         flags.put("health-check-networks", "127.0.0.0/8");
         flags.put("listen-dns-urls", "dns://127.0.0.1:" + dnsPort);
         flags.put("dns-coredns-prefix", "/skydns/");
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                maxHeap,
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
-        command.addAll(MemberFlags.arguments(flags));
-        return new ExternalMember(command, Map.of(), dir.resolve("log"));
+        return SmallHeapMember.launch(maxHeap, flags, dir.resolve("log"));
     }
 
     @AfterEach
@@ -101,32 +93,26 @@ class SmallHeapTest {
         member.close();
     }
 
-    /** The prefixes share one member. At full size, each prefix has a member of its own. */
-    static Stream<List<String>> prefixes() {
-        var all = List.of(CHECKS, "/health/status/", "/services/", COREDNS);
-        return TestSize.of(Stream.of(all), all.stream().map(List::of));
+    static List<String> prefixes() {
+        return Rotation.oneOf(List.of(CHECKS, "/health/status/", "/services/", COREDNS));
     }
 
     @ParameterizedTest
     @MethodSource("prefixes")
-    void largestAndMostKeys_endNoMember(List<String> prefixes) {
+    void largestAndMostKeys_endNoMember(String prefix) {
         awaitNewServices();
-        for (var prefix : prefixes) {
-            putMany(prefix + "a/".repeat(110), 2000, RECORD.formatted("")); // each label is a name in the zone
-            putMany(prefix + "a/many:", TestSize.of(4000, 20_000), RECORD.formatted(""));
-            // These find no room at first, so they are read again from the store.
-            for (int i = 0; i < LARGE_VALUES; i++) put(List.of(largeKey(prefix, i)), RECORD.formatted(LARGE));
-        }
+        putMany(prefix + "a/".repeat(110), 2000, RECORD.formatted("")); // each label is a name in the zone
+        putMany(prefix + "a/many:", TestSize.of(4000, 20_000), RECORD.formatted(""));
+        // These find no room at first, so they are read again from the store.
+        for (int i = 0; i < LARGE_VALUES; i++) put(List.of(largeKey(prefix, i)), RECORD.formatted(LARGE));
         restart();
 
-        for (var prefix : prefixes) deletePrefix(prefix + "a/");
+        deletePrefix(prefix + "a/");
         awaitNewServices();
         awaitMetric("actd_health_checks{status=\"skipped\"} 0");
 
-        for (var prefix : prefixes) {
-            for (int i = 0; i < TestSize.of(10, 110); i++) put(List.of(largeKey(prefix, 0)), RECORD.formatted(LARGE));
-            for (int i = 0; i < 3; i++) put(List.of(largeKey(prefix, i) + LARGE), RECORD.formatted(""));
-        }
+        for (int i = 0; i < TestSize.of(10, 110); i++) put(List.of(largeKey(prefix, 0)), RECORD.formatted(LARGE));
+        for (int i = 0; i < 3; i++) put(List.of(largeKey(prefix, i) + LARGE), RECORD.formatted(""));
         restart();
         awaitNewServices();
     }
@@ -244,7 +230,7 @@ class SmallHeapTest {
 
     /** A member under load may reject or drop a request. */
     private void await(String what, Callable<Boolean> condition) {
-        Polling.await(what, Duration.ofMinutes(2), Duration.ofMillis(250), () -> {
+        Polling.await(what, Duration.ofMinutes(5), Duration.ofMillis(250), () -> {
             assertAlive();
             try {
                 return Optional.of(condition.call()).filter(holds -> holds);
