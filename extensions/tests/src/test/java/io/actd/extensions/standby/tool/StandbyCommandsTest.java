@@ -46,6 +46,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -53,6 +55,7 @@ import org.slf4j.LoggerFactory;
  * {@code multijvm.standby} have the faults of real processes.
  */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class StandbyCommandsTest {
     private static final String AFTER_RENAME = "standby-reset-after-rename";
 
@@ -409,8 +412,11 @@ class StandbyCommandsTest {
                 putMany(isLarge ? 3500 : 2100, 10);
                 standby.start().node();
                 awaitEqualContents(standby);
-                assertEquals(isLarge, log.list.stream().anyMatch(event -> event.getMessage()
-                        .contains("reads them from a snapshot")));
+                // The standbys of other tests have the same logger.
+                var snapshotRead = "reads them from a snapshot of " + source.clientUrl;
+                assertEquals(
+                        isLarge,
+                        log.list.stream().anyMatch(event -> event.getFormattedMessage().contains(snapshotRead)));
             }
         } finally {
             logger.setLevel(null);
@@ -421,10 +427,14 @@ class StandbyCommandsTest {
     private void putMany(int revisions, int valueBytes) {
         var value = ByteString.copyFrom(new byte[valueBytes]);
         try (var client = connect(source)) {
-            for (int i = 0; i < revisions; i++) {
-                var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(valueBytes + "/" + i % 100));
-                client.call(KVGrpc.getPutMethod(), put.setValue(value).build());
-            }
+            client.callMany(
+                    KVGrpc.getPutMethod(),
+                    i -> PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8(valueBytes + "/" + i % 100))
+                            .setValue(value)
+                            .build(),
+                    revisions,
+                    8);
         }
     }
 
