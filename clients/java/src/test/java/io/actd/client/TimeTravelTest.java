@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,12 +181,15 @@ class TimeTravelTest {
             store.delete(Op.delete(Keys.all()));
             var steps = store.planUndo(Keys.all(), then);
             assertEquals(9, steps.size());
-            long created = 0;
-            for (var step : steps) {
-                created +=
-                        store.undo(step.keys(), then, step.preview().revision()).created();
+            assertEquals(
+                    140, steps.stream().mapToLong(step -> step.preview().created()).sum());
+            // The range of the last step ends with the namespace, and that of any other with a key.
+            for (var step : TestSize.of(steps.subList(7, 9), steps)) {
+                var planned = step.preview();
+                assertEquals(
+                        planned.created(),
+                        store.undo(step.keys(), then, planned.revision()).created());
             }
-            assertEquals(140, created);
         }
     }
 }
