@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterMember extends ServerProcess {
     private static final Pattern NO_SPACE = Pattern.compile("No space left on device");
+    private static final Pattern READY = Pattern.compile("serving client traffic");
     private static final Pattern DISK_ERROR = Pattern.compile("Input/output error");
 
     /** The devices that a member has instead of the host's. Each is null unless the test has asked for it. */
@@ -65,6 +66,11 @@ public final class ClusterMember extends ServerProcess {
         assertTrue(exitExpected, this::describeExit);
         exitExpected = false;
         super.relaunch();
+    }
+
+    /** Whether the process runs, and has completed its start. */
+    boolean hasStarted() {
+        return isAlive() && hasLogged(READY);
     }
 
     private void expectExit() {

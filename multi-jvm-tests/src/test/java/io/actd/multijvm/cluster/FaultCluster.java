@@ -27,6 +27,7 @@ import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.auth.UserAddOptions;
 import io.actd.testkit.LogLines;
 import io.actd.testkit.MemberFlags;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.fault.Scenario;
 import java.io.Closeable;
 import java.io.IOException;
@@ -39,6 +40,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,7 +57,7 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
             List.of("--initial-cluster-token=faults", "--experimental-watch-progress-notify-interval=500ms");
 
     /** Concurrent requests at each member, in addition to the clients that wait for each response. */
-    private static final int IN_FLIGHT = Integer.getInteger("faults.flight", 8);
+    private static final int IN_FLIGHT = Integer.getInteger("faults.flight", TestSize.of(3, 8));
 
     private static final int SCALE = Integer.getInteger("faults.scale", 1);
     private static final long SEED = Long.getLong("faults.seed", new Random().nextInt(Integer.MAX_VALUE));
@@ -65,6 +68,7 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
 
     private final Random random = new Random(SEED);
     private final Servers servers = new Servers();
+    private final Set<ClusterMember> unplugged = ConcurrentHashMap.newKeySet();
     private final Network network = new Network(this::running);
     private final FaultCounters faults = new FaultCounters();
 
@@ -322,8 +326,17 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     public void unplug(ClusterMember member) {
         member.awaitStatus();
         requireNonNull(namespaces).pull(member.name());
+        unplugged.add(member);
         Await.until(member + " is unreachable", () -> member.status().isEmpty());
         faults.record(Kind.PARTITION);
+    }
+
+    /** Omits the unplugged members, because each call to them would wait for its deadline. */
+    @Override
+    public List<ClusterMember> running() {
+        return super.running().stream()
+                .filter(member -> !unplugged.contains(member))
+                .toList();
     }
 
     /** Starts dropping this percentage of the packets between members, and returns once some were dropped. */
@@ -352,6 +365,7 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     private void healNetwork() {
         network.heal();
         if (namespaces != null) namespaces.plugIn();
+        unplugged.clear();
         if (packetLoss != null) packetLoss.close();
         packetLoss = null;
     }

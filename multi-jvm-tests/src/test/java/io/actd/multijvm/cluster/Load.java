@@ -103,7 +103,7 @@ public final class Load {
         load.watches.add(servers.reversed(), withProgress.setPrevKv(true).addFilters(FilterType.NODELETE));
         load.repeatThrottled(load.compactor.client(), load.compactor::step);
         for (int i = 0; i < WRITERS; i++) load.writer(i);
-        for (int i = 0; i < LEASE_HOLDERS; i++) load.leaseHolder(i, Long.MAX_VALUE, RENEWALS);
+        for (int i = 0; i < LEASE_HOLDERS; i++) load.leaseHolder(i);
         return load;
     }
 
@@ -177,10 +177,10 @@ public final class Load {
         });
     }
 
-    private void leaseHolder(int first, long leaseCount, int renewals) {
+    private void leaseHolder(int first) {
         var client = client(first);
         var holder = new LeaseHolder(client, leases, () -> stopped);
-        repeat(client, leaseCount, () -> holder.holdOneLease(renewals));
+        repeatThrottled(client, () -> holder.holdOneLease(RENEWALS));
     }
 
     /** Adds a client that checks how soon its leases expire. The members must have the default election timeout. */
@@ -250,7 +250,11 @@ public final class Load {
 
     /** Begins to grant this many leases at each member. No client renews them. */
     public Load leaseStorm(int atEach) {
-        for (int i = 0; i < servers.size(); i++) leaseHolder(i, atEach, 0);
+        for (int i = 0; i < servers.size(); i++) {
+            var client = client(i);
+            var holder = new LeaseHolder(client, leases, () -> stopped);
+            repeat(client, atEach, () -> holder.holdOneLease(0));
+        }
         return this;
     }
 
@@ -318,7 +322,7 @@ public final class Load {
 
     /** Waits until this many leases have expired since the start. */
     public void awaitLeasesExpired(int count) {
-        Await.count("expired leases", count, leases::expiredCount);
+        atFullSpeed(() -> Await.count("expired leases", count, leases::expiredCount));
     }
 
     /** Waits until none of the {@link #extensionCounts} is 0, if the load uses the extensions. */
@@ -400,7 +404,7 @@ public final class Load {
     void abandon() {
         stopped = true;
         watches.abandon();
-        floods.forEach(Flood::close);
+        atFullSpeed(() -> floods.forEach(Flood::close));
     }
 
     static void join(Thread thread) {

@@ -8,6 +8,7 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.TestSize;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.KeyRange;
 import io.grpc.CallOptions;
@@ -27,7 +28,10 @@ import java.util.function.Consumer;
  * the next events are compacted, it resumes at the compacted revision.
  */
 final class ResumingWatch {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /** Connections to a member that is down or starting take the processors that its start needs. */
+    private static final boolean AWAITS_START = TestSize.of(true, false);
 
     private final List<ClusterMember> servers;
     private final WatchCreateRequest wanted;
@@ -51,15 +55,21 @@ final class ResumingWatch {
     void run(BooleanSupplier stopped) {
         int failures = 0;
         for (int i = 0; !stopped.getAsBoolean(); i++) {
-            try (EtcdClient connection = servers.get(i % servers.size()).connect()) {
-                Attempt attempt = new Attempt(lastRevision + 1);
-                synchronized (attempts) {
-                    attempts.add(attempt);
-                }
-                attempt.run(connection, stopped);
-                if (!attempt.part().timedResponses().isEmpty()) failures = 0;
-            }
+            ClusterMember server = servers.get(i % servers.size());
+            if ((!AWAITS_START || server.hasStarted()) && watchAt(server, stopped)) failures = 0;
             RecordingClient.backOff(++failures);
+        }
+    }
+
+    /** Watches until stopped or until the watch ends, and returns whether the server has responded. */
+    private boolean watchAt(ClusterMember server, BooleanSupplier stopped) {
+        try (EtcdClient connection = server.connect()) {
+            Attempt attempt = new Attempt(lastRevision + 1);
+            synchronized (attempts) {
+                attempts.add(attempt);
+            }
+            attempt.run(connection, stopped);
+            return !attempt.part().timedResponses().isEmpty();
         }
     }
 

@@ -12,11 +12,11 @@ import java.util.concurrent.CountDownLatch;
 final class Throttle {
     private static final boolean ENABLED = TestSize.of(true, false);
 
-    private static final Duration PAUSE = Duration.ofSeconds(3);
+    private static final Duration PAUSE = Duration.ofSeconds(10);
 
     private volatile CountDownLatch open = new CountDownLatch(1);
 
-    /** Waits for a few seconds, or until the clients may run at full speed. */
+    /** Waits for several seconds, or until the clients may run at full speed. */
     void pause() {
         if (ENABLED) Uninterruptibles.awaitUninterruptibly(open, PAUSE);
     }

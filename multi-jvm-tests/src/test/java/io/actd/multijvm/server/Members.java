@@ -133,11 +133,12 @@ public class Members<M extends ServerProcess> {
 
     /** Waits as above, for members that were started one by one. */
     public static void awaitEqualHashes(List<? extends ServerProcess> members) {
-        Await.until("equal hashes", () -> {
+        Await.pollSlowly("equal hashes", () -> {
             try {
-                return members.stream().map(Members::revisionAndHash).distinct().count() == 1;
+                var hashes = members.stream().map(Members::revisionAndHash).collect(Collectors.toSet());
+                return Optional.of(hashes).filter(different -> different.size() == 1);
             } catch (StatusRuntimeException e) {
-                return false;
+                return Optional.empty();
             }
         });
     }
