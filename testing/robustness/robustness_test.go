@@ -47,9 +47,8 @@ const (
 	// The validation takes seconds, so this only ends one that hangs.
 	validationTimeout = 10 * time.Minute
 
-	// These are the values of the suite's medium profile.
-	callsPerSecond = 200
-	keyCount       = 10
+	// This is the value of the suite's medium profile.
+	keyCount = 10
 
 	maxLineBytes = 4 << 20
 )
@@ -57,6 +56,7 @@ const (
 var (
 	endpoints   = flag.String("endpoints", "", "the members, separated by commas")
 	trafficName = flag.String("traffic", "etcd", "etcd or kubernetes")
+	callRate    = flag.Int("rate", 200, "the most calls that the clients make in a second")
 	reportDir   = flag.String("report", "report", "the directory that gets the clients' histories after a failure")
 
 	traffics = map[string]traffic.Traffic{"etcd": traffic.EtcdPutDeleteLease, "kubernetes": traffic.Kubernetes}
@@ -118,7 +118,7 @@ func runTraffic(t *testing.T, log *zap.Logger, members []string, load traffic.Tr
 func startClients(t *testing.T, log *zap.Logger, members []string, load traffic.Traffic, callers *client.ClientSet) (stop func()) {
 	var running sync.WaitGroup
 	finish := make(chan struct{})
-	limiter := rate.NewLimiter(callsPerSecond, callsPerSecond)
+	limiter := rate.NewLimiter(rate.Limit(*callRate), *callRate)
 	keys, storage := traffic.NewKeyStore(keyCount, "key"), traffic.NewKubernetesStorage()
 	profile := traffic.KeyValueMedium
 

@@ -55,7 +55,7 @@ class FairnessIT {
     @BeforeAll
     static void start() {
         cluster = Members.start(SERVERS, 3, "--election-timeout=10000");
-        fill("listed/", 5000);
+        fill("listed/", TestSize.of(2000, 5000));
     }
 
     @Test
@@ -67,7 +67,7 @@ class FairnessIT {
     void largePuts_victimIsUnharmed() {
         var value = "v".repeat(1_000_000);
         // Stays below the space quota on a fast host.
-        var left = new AtomicInteger(TestSize.of(200, 1000));
+        var left = new AtomicInteger(TestSize.of(100, 1000));
         assertUnharmed(32, (client, i) -> client.put("large/" + i, left.decrementAndGet() > 0 ? value : ""));
     }
 

@@ -23,10 +23,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterFaultsIT extends ScenarioTestBase {
-    /** These tests follow the scenarios, because each later test checks their many writes again. */
+    /** This test comes last, because each later test would check its many writes again. */
     private static final int HEAVY_LOAD = Order.DEFAULT + 1;
 
-    private static final int SNAPSHOT_COUNT = 500;
+    private static final int SNAPSHOT_COUNT = TestSize.of(100, 500);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> cluster.withProxies()
@@ -46,22 +46,23 @@ class ClusterFaultsIT extends ScenarioTestBase {
 
     // track record W1, W7, W13, L2, L6, L8, L9
     @Test
-    void followerPausedAndLeaderKilled_hundredWatchesMatchTheLogAndHundredsOfLeasesExpire(FaultCluster cluster) {
-        Load load = cluster.load().watchStorm(99);
+    void followerPausedAndLeaderKilled_manyWatchesMatchTheLogAndManyLeasesExpire(FaultCluster cluster) {
+        int leasesAtEach = FaultCluster.times(TestSize.of(30, 100));
+        Load load = cluster.load().watchStorm(TestSize.of(24, 99));
         cluster.play(Scenarios.FOLLOWER_PAUSED);
-        load.leaseStorm(FaultCluster.times(100)).awaitWrites(300);
+        load.leaseStorm(leasesAtEach).awaitWrites(TestSize.of(90, 300));
         cluster.play(Scenarios.LEADER_KILLED);
 
         // The leases whose grant or key was lost with the leader do not count.
-        load.awaitLeasesExpired(FaultCluster.times(200));
+        load.awaitLeasesExpired(2 * leasesAtEach);
     }
 
     // track record D18: many operations and a short log in memory; a member that was down catches up from disk
     @Test
     @Order(HEAVY_LOAD)
-    void bulkLoadWithKillAndPause_keepsGuarantees(FaultCluster cluster) {
+    void bulkLoadWithKillPauseAndOverload_keepsGuarantees(FaultCluster cluster) {
         int writes = TestSize.of(2, 20) * SNAPSHOT_COUNT;
-        Load load = cluster.lightLoad(Duration.ZERO).addConcurrentRequests(50);
+        Load load = cluster.lightLoad(Duration.ZERO).addConcurrentRequests(TestSize.of(16, 50));
 
         ClusterMember away = cluster.follower();
         away.kill();
@@ -73,18 +74,12 @@ class ClusterFaultsIT extends ScenarioTestBase {
         paused.pause();
         load.awaitWrites(writes / 10);
         paused.resume();
-        load.awaitWrites(FaultCluster.times(writes));
-    }
+        load.awaitWrites(FaultCluster.times(TestSize.of(writes / 10, writes)));
 
-    // The leader admits at most about 2 000 commands, so the others wait, time out or are rejected.
-    @Test
-    @Order(HEAVY_LOAD + 1)
-    void thousandsOfPutsInFlight_historyStaysCorrectAndClusterRecovers(FaultCluster cluster) {
-        Load load = cluster.lightLoad(Duration.ZERO);
-
+        // The leader admits at most about 2 000 commands, so the others wait, time out or are rejected.
         for (int i = 0; i < FaultCluster.times(1); i++) {
-            load.sendBurst(TestSize.of(3_000, 10_000), TestSize.of(3_000, 30_000), 100);
-            load.awaitWrites(200);
+            load.sendBurst(TestSize.of(3_000, 10_000), TestSize.of(500, 30_000), 100);
+            load.awaitWrites(TestSize.of(50, 200));
         }
     }
 }

@@ -23,14 +23,23 @@ class ManagedMembershipIT {
     private static final Duration LONG_GRACE = Duration.ofMinutes(30);
     private static final Duration THINK_TIME = Duration.ofMillis(100);
 
-    // The replicas start first, so they must wait until the initial members have formed the cluster.
     @RegisterExtension
-    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> cluster.managed(10)
-            .inZones("a", "b", "c", "a", "b")
-            .launch("m4", "m5")
-            .launch("m2", "m3")
-            .launch("m1")
-            .awaitHealthy());
+    static final ClusterExtension CLUSTER = ClusterExtension.perTest();
+
+    @Test
+    void votersStoppedAndKilled_clusterRepairsItself(FaultCluster cluster) {
+        // The replicas start first, so they must wait until the initial members have formed the cluster.
+        cluster.managed(10)
+                .inZones("a", "b", "c", "a", "b")
+                .launch("m4", "m5")
+                .launch("m2", "m3")
+                .launch("m1")
+                .awaitHealthy();
+        Load load = cluster.lightLoad(THINK_TIME);
+
+        stopTwoVotersAtOnce(cluster, load);
+        replaceKilledVoters(cluster, load);
+    }
 
     /** Returns the cluster once no vote has to move any more. */
     private static ManagedCluster settled(FaultCluster cluster, Duration voterGrace, Duration replicaGrace) {
@@ -39,11 +48,9 @@ class ManagedMembershipIT {
         return managed;
     }
 
-    // At full size, no original member is left.
-    @Test
-    void votersKilledOneByOne_newProcessesTakeOver(FaultCluster cluster) {
+    /** New processes take over. At full size, no original member is left. */
+    private static void replaceKilledVoters(FaultCluster cluster, Load load) {
         var managed = settled(cluster, SHORT_GRACE, Duration.ofSeconds(15));
-        Load load = cluster.lightLoad(THINK_TIME);
         var originals = new ArrayList<>(cluster.members());
 
         for (int i = 0; i < TestSize.of(1, 5); i++) {
@@ -62,14 +69,12 @@ class ManagedMembershipIT {
         managed.awaitMembers(cluster.members().stream().map(ClusterMember::name).toArray(String[]::new));
     }
 
-    // bitnami/charts#6251
-    @Test
-    void twoVotersStoppedAtOnce_quorumRemainsAndTheyReturnWithTheirDisks(FaultCluster cluster) {
+    /** The quorum remains, and the two return with their disks (bitnami/charts#6251). */
+    private static void stopTwoVotersAtOnce(FaultCluster cluster, Load load) {
         var managed = settled(cluster, LONG_GRACE, LONG_GRACE);
-        Load load = cluster.lightLoad(THINK_TIME);
         long before = managed.version();
         cluster.stopAtOnce(managed.voters().subList(0, 2));
-        load.awaitWrites(50);
+        load.awaitWrites(TestSize.of(20, 50));
         cluster.restartAll();
         var events = managed.awaitHealthy().eventsAfter(before);
         assertTrue(events.stream().anyMatch(event -> event.getCause() == Cause.STOPPING), events::toString);

@@ -14,8 +14,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Random members are killed as soon as writes succeed again, often while they still recover. */
 @Tag("slow")
 class RepeatedKillsIT {
-    /** Enough for a checkpoint of the key index, and for a snapshot of several batches. */
-    private static final int STORE_MEBIBYTES = 36;
+    /** A member is killed after at most this many batches of a snapshot. */
+    private static final int MAX_BATCHES = TestSize.of(1, 6);
+
+    /** A batch has about 4 MiB, so a snapshot has more than {@link #MAX_BATCHES}. */
+    private static final int STORE_MEBIBYTES = TestSize.of(10, 36);
+
+    /** Fewer than are written before the first kill, so that an empty member receives a snapshot. */
+    private static final int CATCH_UP_ENTRIES = TestSize.of(20, 100);
 
     /** Clients without a pause would take the processors from the members that start. */
     private static final Duration THINK_TIME = Duration.ofMillis(40);
@@ -26,7 +32,7 @@ class RepeatedKillsIT {
     // Writes need only a majority, so the third member is often killed again while it recovers.
     @Test
     void randomMembersKilledAsSoonAsWritesSucceed_keepAcknowledgedWrites(FaultCluster cluster) {
-        Load load = cluster.start(3, "--snapshot-count=500", "--snapshot-catchup-entries=100")
+        Load load = cluster.start(3, "--snapshot-count=500", "--snapshot-catchup-entries=" + CATCH_UP_ENTRIES)
                 .lightLoad(THINK_TIME)
                 .putLargeValues(STORE_MEBIBYTES)
                 .checkLeaseExpiry();
@@ -35,7 +41,8 @@ class RepeatedKillsIT {
             for (int j = 0; j < TestSize.of(1, 8); j++) killSome(cluster, load);
             var inCheckpoint = cluster.member(random.nextInt(3));
             inCheckpoint.kill();
-            inCheckpoint.relaunchAndKillInCheckpoint(2 + random.nextInt(3));
+            // A checkpoint of a small store has one step, and the next one begins only seconds later.
+            inCheckpoint.relaunchAndKillInCheckpoint(TestSize.of(1, 2 + random.nextInt(3)));
             cluster.members().forEach(ClusterMember::awaitReady);
             // The first member has moved, and could not rejoin with an empty disk at an unrecorded address.
             killInTransfer(cluster, cluster.member(1 + random.nextInt(2)));
@@ -51,14 +58,14 @@ class RepeatedKillsIT {
 
     private static void killSome(FaultCluster cluster, Load load) {
         cluster.killAndLaunchSome();
-        load.awaitWrites(1 + cluster.random().nextInt(100));
+        load.awaitWrites(1 + cluster.random().nextInt(TestSize.of(30, 100)));
     }
 
     private static void killInTransfer(FaultCluster cluster, ClusterMember member) {
         var sender = cluster.leader();
         member.kill();
         member.wipe();
-        member.relaunchAndKillInTransfer(1 + cluster.random().nextInt(6));
+        member.relaunchAndKillInTransfer(1 + cluster.random().nextInt(MAX_BATCHES));
         if (sender != member && cluster.random().nextBoolean()) {
             sender.kill();
             sender.relaunch();

@@ -46,7 +46,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class RobustnessIT {
-    private static final int REVISIONS_PER_STEP = 50;
+    private static final int REVISIONS_PER_STEP = TestSize.of(20, 50);
+
+    /** At full size, the rate of the suite's medium profile. */
+    private static final int CALLS_PER_SECOND = TestSize.of(60, 200);
 
     /** Longer than the program's own limit, so that it can report a validation that hangs. */
     private static final Duration VALIDATION_TIMEOUT = Duration.ofMinutes(15);
@@ -93,6 +96,7 @@ class RobustnessIT {
                         "-test.v",
                         "-endpoints=" + cluster.endpoints(),
                         "-traffic=" + traffic,
+                        "-rate=" + CALLS_PER_SECOND,
                         "-report=" + directory.resolve("report"))
                 .redirectErrorStream(true)
                 .redirectOutput(logFile.toFile())

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plays scenarios on the cluster of a subclass, each as a test of its own. The simulation plays all scenarios, so real
- * processes play only a sample unless they run at {@linkplain TestSize full size}. {@code -Dfaults.scenario=REGEX}
- * plays those whose names contain a match, also if they are not in the sample.
+ * Plays scenarios on the cluster of a subclass. The simulation plays all scenarios, so real processes play only a
+ * sample, as one test with one history. At {@linkplain TestSize full size}, each scenario is a test of its own.
+ * {@code -Dfaults.scenario=REGEX} plays those whose names contain a match, also if they are not in the sample.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ScenarioTestBase {
@@ -24,7 +24,7 @@ abstract class ScenarioTestBase {
 
     List<Scenario> selectedScenarios() {
         var wanted = System.getProperty("faults.scenario");
-        if (wanted == null) return TestSize.of(sample(), scenarios());
+        if (wanted == null) return TestSize.of(List.of(Scenario.sequence(sample())), scenarios());
         return scenarios().stream()
                 .filter(scenario ->
                         Pattern.compile(wanted).matcher(scenario.name()).find())

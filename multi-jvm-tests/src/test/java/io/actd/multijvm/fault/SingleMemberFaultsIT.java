@@ -30,6 +30,9 @@ class SingleMemberFaultsIT {
             .mapToObj(Character::toString)
             .collect(Collectors.joining());
 
+    /** Enough to fill a WAL segment of the full length. */
+    private static final int PUTS_PER_ROUND = TestSize.of(600, 1200);
+
     @RegisterExtension
     static final ClusterExtension CLUSTER = ClusterExtension.perTest();
 
@@ -40,7 +43,7 @@ class SingleMemberFaultsIT {
         ClusterMember member = cluster.onPowerLossDisks().start(1).leader();
         Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
         for (int round = 1; round <= TestSize.of(1, 3); round++) {
-            int wanted = acknowledged.size() + 1200;
+            int wanted = acknowledged.size() + PUTS_PER_ROUND;
             var keys = new AtomicInteger(round * 1_000_000);
             try (var writers = new Flood(List.of(member.connect()), 100, (client, thread) -> {
                 var key = "key" + keys.getAndIncrement();
@@ -64,14 +67,14 @@ class SingleMemberFaultsIT {
     // spec MT-3, MT-4, MT-7: requests that need no space still succeed, also after a restart
     @Test
     void nearlyFullDisk_acceptsRequestsThatNeedNoSpace(FaultCluster cluster) {
-        ClusterMember member = cluster.onDisksOf(SmallDisksIT.DISK_MEBIBYTES, SmallDiskContent.LOG_AND_STORE)
+        ClusterMember member = cluster.onDisksOf(DisksAndClockIT.DISK_MEBIBYTES, SmallDiskContent.LOG_AND_STORE)
                 .withDefaultJvmOptions() // so that one fault test uses them
                 .start(1)
                 .leader();
         try (DiskSpaceClient client = new DiskSpaceClient(member)) {
             client.writeData();
         }
-        member.fillDisk(SmallDisksIT.NEARLY_FULL);
+        member.fillDisk(DisksAndClockIT.NEARLY_FULL);
         cluster.awaitNoSpaceAlarm(member);
         member.kill();
         member.restart();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("slow")
 class UpgradeIT {
-    private static final int WRITES = 50;
+    private static final int WRITES = TestSize.of(15, 50);
     private static final String USER = "backup";
     private static final String RIGHT = "actd:backup";
     private static final String NOT_CAPABLE = "etcdserver: not capable";
@@ -79,6 +79,7 @@ class UpgradeIT {
         load.awaitExtensionsUsed();
     }
 
+    // Only at full size are all members upgraded. Otherwise one is, and then leads the others.
     @Test
     void managedRollingUpgradeUnderLoad_keepsThreeVoters(FaultCluster cluster) {
         var managed = cluster.withPreviousBuild()
@@ -86,11 +87,17 @@ class UpgradeIT {
                 .start();
         Load load = cluster.lightLoad(Duration.ofMillis(100));
 
-        for (ClusterMember member : cluster.members().reversed()) {
+        for (ClusterMember member : cluster.members().reversed().subList(0, TestSize.of(1, 4))) {
             managed.awaitCaughtUp();
             switchBuild(ServerUnderTest.ACTD, member, load);
             managed.awaitHealthy();
         }
+        cluster.moveLeader(managed.voters().stream()
+                .filter(voter -> voter.config().target() == ServerUnderTest.ACTD)
+                .findFirst()
+                .orElseThrow());
+        load.awaitWrites(WRITES);
+        managed.awaitHealthy();
 
         managed.awaitMembers(cluster.members().stream().map(ClusterMember::name).toArray(String[]::new));
         load.awaitExtensionsUsed();

@@ -43,7 +43,7 @@ final class RealProcesses {
             -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
 
     /** The multi-JVM tests that depend on the storage engine. */
-    private static final String ENGINE_TESTS = "ClusterFaultsIT,SingleMemberFaultsIT,SmallDisksIT";
+    private static final String ENGINE_TESTS = "ClusterFaultsIT,SingleMemberFaultsIT,DisksAndClockIT";
 
     /** The average for {@code RepeatedKillsIT} at scale 1. */
     private static final int KILLS_PER_SCALE = 7;

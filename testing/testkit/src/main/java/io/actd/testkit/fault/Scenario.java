@@ -3,6 +3,7 @@ package io.actd.testkit.fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -13,6 +14,14 @@ import java.util.stream.Stream;
 public record Scenario(String name, int members, List<Consumer<Cluster>> steps) {
     public Scenario {
         steps = List.copyOf(steps);
+    }
+
+    /** Returns a scenario that takes the steps of these in turn. They must be written for the same members. */
+    public static Scenario sequence(List<Scenario> parts) {
+        return new Scenario(
+                parts.stream().map(Scenario::name).collect(Collectors.joining(", then ")),
+                parts.getFirst().members(),
+                parts.stream().flatMap(part -> part.steps().stream()).toList());
     }
 
     /** Begins a scenario for three members. */

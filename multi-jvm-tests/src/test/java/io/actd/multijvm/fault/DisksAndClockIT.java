@@ -1,7 +1,5 @@
 package io.actd.multijvm.fault;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-
 import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.ClusterMember;
 import io.actd.multijvm.cluster.DiskSpaceClient;
@@ -9,22 +7,21 @@ import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.cluster.Load;
 import io.actd.multijvm.cluster.SmallDiskContent;
 import io.actd.testkit.TestSize;
+import io.actd.testkit.fault.Scenarios;
 import java.time.Duration;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Disks fill up. The first member has all its data on its small disk, the second its WAL, and the third its store. */
+/**
+ * Disks fill up, and the wall clock of the leader jumps. The first member has the fake clock, and all its data on its
+ * small disk. The second has only its WAL there, and the third its store.
+ *
+ * <p>The election timeout is so long that a slow machine does not cause an election, but a jump of an hour would. It
+ * also makes every lease last 15 seconds, for which the end of a test waits. All faults are therefore in one test.
+ */
 @Tag("slow")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class SmallDisksIT {
+class DisksAndClockIT {
     static final int DISK_MEBIBYTES = 768;
 
     /** MiB: less than the reserve, but more than LevelDB needs. */
@@ -35,26 +32,35 @@ class SmallDisksIT {
 
     private static final String NO_RESERVE = "--disk-reserve-bytes=0";
 
-    @RegisterExtension
-    static final ClusterExtension CLUSTER = ClusterExtension.shared(cluster -> cluster.onDisksOf(
-                    DISK_MEBIBYTES, SmallDiskContent.LOG_AND_STORE, SmallDiskContent.LOG, SmallDiskContent.STORE)
-            .start(3));
+    private static final int WRITES = TestSize.of(30, 300);
 
-    /** {@link SingleMemberFaultsIT} also fills a disk that has all data. */
-    static Stream<Arguments> followersAndLeaders() {
-        return Stream.of(arguments(1, 2), arguments(2, 0), arguments(0, 1)).limit(TestSize.of(1, 3));
+    @RegisterExtension
+    static final ClusterExtension CLUSTER = ClusterExtension.perTest();
+
+    @Test
+    void disksFillUpAndClockJumps_keepsAllGuarantees(FaultCluster cluster) {
+        cluster.onDisksOf(DISK_MEBIBYTES, SmallDiskContent.LOG_AND_STORE, SmallDiskContent.LOG, SmallDiskContent.STORE)
+                .withFakeClock("m1")
+                .start(3, "--election-timeout=10000")
+                .moveLeader(cluster.member(0));
+        Load load = cluster.lightLoad(Duration.ofMillis(40));
+
+        cluster.play(Scenarios.LEADER_CLOCK_JUMPS);
+        // SingleMemberFaultsIT also fills a disk that has all data.
+        for (int i = 1; i <= TestSize.of(1, 3); i++) {
+            nearlyFillDisks(cluster, load, cluster.member(i % 3), cluster.member((i + 1) % 3));
+        }
+        fillStoreDiskOfFollower(cluster.member(2), load);
     }
 
-    // track record D20; spec MT-7
-    @ParameterizedTest(name = "disks of follower {0} and leader {1} nearly full")
-    @MethodSource("followersAndLeaders")
-    void disksNearlyFull_rejectsWritesOnlyWhileAMajorityIsShort(int follower, int leader, FaultCluster cluster) {
-        ClusterMember first = cluster.member(follower);
-        ClusterMember second = cluster.member(leader);
+    /**
+     * Writes are rejected only while a majority is short of space (track record D20; spec MT-7). The first member is a
+     * follower, and the second the leader.
+     */
+    private static void nearlyFillDisks(FaultCluster cluster, Load load, ClusterMember first, ClusterMember second) {
         cluster.moveLeader(second);
-        Load load = cluster.lightLoad(Duration.ZERO);
         first.fillDisk(NEARLY_FULL);
-        load.awaitWrites(200);
+        load.awaitWrites(WRITES);
         second.fillDisk(NEARLY_FULL);
         cluster.awaitNoSpaceAlarm(second);
         cluster.awaitNoSpaceAlarm(first);
@@ -65,29 +71,26 @@ class SmallDisksIT {
             }
         }
         second.freeDisk();
-        load.awaitWrites(200);
+        load.awaitWrites(WRITES);
         first.freeDisk();
-        load.awaitWrites(200);
+        load.awaitWrites(WRITES);
     }
 
-    @Test
-    @Order(Order.DEFAULT + 1) // a later test would check the large values again
-    void followerStoreDiskFull_exitsWithReasonWhileWritesContinue(FaultCluster cluster) {
-        ClusterMember full = cluster.member(2);
+    /** Without a reserve, the member exits with the reason while writes continue. */
+    private static void fillStoreDiskOfFollower(ClusterMember full, Load load) {
         var usual = full.config();
         full.stop();
         full.relaunch(usual.with(NO_RESERVE));
         full.awaitReady();
-        Load load = cluster.lightLoad(Duration.ZERO);
         full.fillDisk(SOON_FULL);
         writeUntilExit(load, full);
         full.fillDisk(1); // RocksDB frees enough space for a start when it reopens the store
         full.assertStartFailsOnFullDisk();
-        load.awaitWrites(300);
+        load.awaitWrites(WRITES);
         full.freeDisk();
         full.relaunch(usual);
         full.awaitReady();
-        load.awaitWrites(200);
+        load.awaitWrites(WRITES);
     }
 
     /** Writes at most 125 MiB. */
