@@ -42,8 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class FullHeapIT {
     /** The C2 compiler pays off only with millions of keys. */
-    private static final Map<String, String> SMALL_HEAP = Map.of(
-            "ACTD_JAVA_OPTS",
+    private static final Map<String, String> SMALL_HEAP = JavaOptions.environment(
             "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2 -XX:TieredStopAtLevel=" + TestSize.of(1, 4));
 
     private static final String MEBIBYTE = "v".repeat(1 << 20);

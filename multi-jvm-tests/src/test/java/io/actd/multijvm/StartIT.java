@@ -68,7 +68,7 @@ class StartIT {
         var management = "http://127.0.0.1:" + Ports.free();
         var otherClientUrl = "http://127.0.0.1:" + Ports.free();
         var otherPeerUrl = "http://localhost:" + Ports.free();
-        var options = Map.of("ACTD_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary);
+        var options = JavaOptions.environment("-Djava.io.tmpdir=" + temporary);
         ServerConfig first = servers.configure(ServerUnderTest.ACTD).withEnvironment(options);
         ServerConfig second = servers.configure(ServerUnderTest.ACTD).withEnvironment(options);
         var cluster = "m1=" + first.peerUrl() + ",m2=" + otherPeerUrl;
@@ -100,8 +100,10 @@ class StartIT {
                 "--initial-cluster-token=another",
                 "--listen-metrics-urls=" + url,
                 "--listen-management-urls=" + management));
+        var healthy = servers.launch(servers.configure(ServerUnderTest.ACTD));
         assertWaitsForQuorum(m1, url, management);
-        assertClientsUseOtherEndpoint(m1, servers.start());
+        assertClientsUseOtherEndpoint(m1, healthy.awaitReady());
+        healthy.kill9();
 
         m2.relaunch();
         members.forEach(ServerProcess::awaitReady);

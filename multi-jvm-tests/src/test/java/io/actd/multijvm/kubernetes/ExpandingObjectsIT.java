@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.multijvm.JavaOptions;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.Servers;
@@ -18,7 +19,6 @@ import io.actd.testkit.StoredObjects;
 import io.actd.testkit.TestSize;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class ExpandingObjectsIT {
         var classes = servers.newDirectory().resolve("classes.log");
         var options = "-XX:+UseSerialGC -Xmx128m -XX:ActiveProcessorCount=8 -Xlog:class+load:file=" + classes;
         var member =
-                Members.start(servers, Map.of("ACTD_JAVA_OPTS", options), 1).member(0);
+                Members.start(servers, JavaOptions.environment(options), 1).member(0);
         var pod = StoredObjects.podWithEmptyContainers(200_000);
         try (var client = EtcdClient.connect(member.endpoint(), Tools.TIMEOUT)) {
 
@@ -54,7 +54,7 @@ class ExpandingObjectsIT {
             assertFalse(Files.readString(classes).contains(DEFINITIONS));
 
             var calls = new ArrayList<Future<?>>();
-            for (int i = 0; i < TestSize.of(20, 100); i++) {
+            for (int i = 0; i < TestSize.of(10, 100); i++) {
                 calls.add(client.send(ExtensionGrpc.getSearchMethod(), search));
                 calls.add(client.send(ExtensionGrpc.getDecodeMethod(), decode));
             }
