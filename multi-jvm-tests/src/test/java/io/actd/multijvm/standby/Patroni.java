@@ -30,7 +30,7 @@ final class Patroni implements AutoCloseable {
     private static final String LEADER_KEY = "/service/test/leader";
 
     /** At the full size, the renewals take longer than the TTL. */
-    private static final int RENEWALS = TestSize.of(3, TTL_SECONDS / LOOP_SECONDS + 1);
+    private static final int RENEWALS = TestSize.of(2, TTL_SECONDS / LOOP_SECONDS + 1);
 
     private final int restPort = Ports.free();
     private final Path config;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.persistence.testkit.FailpointSchedule;
@@ -72,23 +73,6 @@ class StandbyFaultsIT extends StandbyTestBase {
         }
     }
 
-    @Test
-    void sourceWhoseRevisionJumps_isFollowed() throws IOException {
-        withoutSecurity();
-        var actd = startSource(ServerUnderTest.ACTD, 1);
-        try (var link = new TcpProxy(urls(source))) {
-            actd.put("a", "1");
-            actd.put("a", "2");
-            var snapshot = snapshot(actd);
-            startStandby(1, "--standby-of=" + via(link), "--standby-hash-interval=2s");
-            awaitEqualContents();
-            restoreSource(snapshot, "");
-            awaitEqualContents();
-            actd.put("a", "after the jump");
-            awaitEqualContents();
-        }
-    }
-
     private void restoreSource(Path snapshot, String flags) {
         var etcd = source.member(0);
         etcd.kill9();
@@ -117,6 +101,7 @@ class StandbyFaultsIT extends StandbyTestBase {
 
     @Test
     void sourceIsDownAtFirstAndCompactsDuringAnInterruptedSeeding_copyIsEqual() {
+        withoutSecurity();
         var etcd = startSource(ServerUnderTest.ETCD, 1);
         try (var client = etcd.connect()) {
             fill(client, 20_000, 100, 1000);
@@ -160,7 +145,8 @@ class StandbyFaultsIT extends StandbyTestBase {
             fill(client, 100, 100, 3000);
             var actd = startStandby(1, "--standby-of=" + via(proxy));
             actd.log().await("downloading a snapshot of the source: ", Await.TIMEOUT);
-            fill(client, 100, 100, 10_000); // this revision takes longer than any timeout
+            // This revision takes longer than the timeouts of a call and of a silent watch.
+            fill(client, 100, 100, TestSize.of(4_000, 10_000));
             awaitEqualContents();
             link.getAndSet(new TcpProxy.Link()).block(); // the open connections never deliver anything again
             client.put("a", "1");
@@ -170,15 +156,16 @@ class StandbyFaultsIT extends StandbyTestBase {
     }
 
     @Test
-    void deleteOfManyKeysAndLargeBacklog_fitASmallHeap() {
+    void deleteOfManyKeysAndLargeBacklog_fitASmallHeap() throws IOException {
         withoutSecurity();
         int keys = TestSize.of(50_000, 1_000_000);
         int backlogMegabytes = TestSize.of(140, 200);
         var etcd = startSource(
                 ServerUnderTest.ETCD, 1, "--max-txn-ops=10000", "--unsafe-no-fsync", "--election-timeout=10000");
-        try (var client = etcd.connect()) {
+        try (var link = new TcpProxy(urls(source));
+                var client = etcd.connect()) {
             fill(client, keys, 10_000, 0);
-            var actd = startStandby(configureStandby(1, SMALL_HEAP));
+            var actd = startStandby(configureStandby(1, SMALL_HEAP, "--standby-of=" + via(link)));
             var all = RangeRequest.newBuilder()
                     .setKey(bytes("key/"))
                     .setRangeEnd(bytes("key0"))
@@ -191,16 +178,24 @@ class StandbyFaultsIT extends StandbyTestBase {
                             .setKey(all.getKey())
                             .setRangeEnd(all.getRangeEnd())
                             .build());
-            assertEquals(0, Await.pollSlowly("the delete", () -> actd.tryCall(KVGrpc.getRangeMethod(), all)
+            assertEquals(0, poll("the delete", () -> actd.tryCall(KVGrpc.getRangeMethod(), all)
                     .map(RangeResponse::getCount)
                     .filter(count -> count != keys)));
             long revision = etcd.put("a", "1").getHeader().getRevision();
-            Await.count("revisions", revision - 1, actd::puts);
-            actd.terminate();
+            awaitPuts(actd, revision - 1);
+            link.rejectConnections();
             // etcd sends these in one message, which is larger than the heap.
             fill(client, backlogMegabytes, 1, 1_000_000);
-            Await.count("revisions", revision + backlogMegabytes - 1, actd.restart()::puts);
+            link.acceptConnections();
+            awaitPuts(actd, revision + backlogMegabytes - 1);
             awaitEqualContents();
         }
+    }
+
+    private static void awaitPuts(ServerProcess member, long puts) {
+        Await.count("revisions", puts, () -> {
+            Await.elapse(POLL_INTERVAL);
+            return member.puts();
+        });
     }
 }

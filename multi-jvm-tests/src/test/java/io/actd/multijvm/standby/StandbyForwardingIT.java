@@ -8,7 +8,6 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.client.DuplexStream;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.EtcdError;
@@ -33,18 +32,40 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/** A standby with {@code --standby-forward-writes}, and the takeover after its clients have moved. */
+/** One standby with {@code --standby-forward-writes}, up to the takeover after its clients have moved. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class StandbyForwardingIT extends StandbyTestBase {
-    private static final String FORWARD = "--standby-forward-writes";
+    private final TcpProxy.Link responses = new TcpProxy.Link();
+    private ServerProcess etcd;
+    private ServerProcess actd;
+
+    @AutoClose
+    private TcpProxy proxy;
+
+    @BeforeAll
+    void start() throws IOException {
+        etcd = startSource(ServerUnderTest.ETCD, 1);
+        // With authentication, the standby would first ask whether the user of a certificate is still root.
+        succeeds(etcdctl(etcd, "auth disable"));
+        proxy = new TcpProxy(urls(source), socket -> Optional.of(new TcpProxy.Route(new TcpProxy.Link(), responses)));
+        actd = startStandby(configureStandby(1, SMALL_HEAP, "--standby-forward-writes", "--standby-of=" + via(proxy)));
+    }
 
     @Test
+    @Order(3)
     void clientsMoveOneByOne_takeoverWaitsForTheLastAndFailsNoCall() {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        var actd = startStandby(1, FORWARD);
+        revokeAllLeases();
         try (var old = etcd.connect();
                 var client = actd.connect();
                 var lockers = new Lockers()) {
@@ -76,11 +97,15 @@ class StandbyForwardingIT extends StandbyTestBase {
         }
     }
 
-    /** With authentication, the standby would first ask whether the user of a certificate is still root. */
-    private ServerProcess startSourceWithoutUsers() {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        succeeds(etcdctl(etcd, "auth disable"));
-        return etcd;
+    /** The expiry of a lease that etcdctl has left behind would disturb the comparisons. */
+    private void revokeAllLeases() {
+        for (long id : Contents.of(etcd).leases().keySet()) {
+            etcd.callUntilDone(
+                    LeaseGrpc.getLeaseRevokeMethod(),
+                    LeaseRevokeRequest.newBuilder().setID(id).build(),
+                    "not found");
+        }
+        awaitEqualContents();
     }
 
     private void assertSameResults(EtcdClient old, EtcdClient client) {
@@ -114,11 +139,12 @@ class StandbyForwardingIT extends StandbyTestBase {
     }
 
     @Test
+    @Order(2)
     void userWritesThroughTheStandby_isJudgedByTheSource() {
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        var actd = startStandby(1, FORWARD);
+        succeeds(etcdctl(etcd, "auth enable"));
+        awaitFailure("authentication failed", etcdctl(actd, "--user=nobody:pw get a"));
         try (var old = etcd.connect()) {
-            putLeased(old, "secret", 7, 600);
+            putLeased(old, "secret", 5, 600);
         }
         for (var command : List.of(
                 "user add ann:pw",
@@ -132,10 +158,10 @@ class StandbyForwardingIT extends StandbyTestBase {
         succeeds(etcdctl(actd, "--user=ann:pw put app/a 1"));
         for (var command : List.of(
                 "put a 3",
-                "put --lease=7 app/a 2",
-                "lease revoke 7",
-                "lease keep-alive --once 7",
-                "lease timetolive --keys 7",
+                "put --lease=5 app/a 2",
+                "lease revoke 5",
+                "lease keep-alive --once 5",
+                "lease timetolive --keys 5",
                 "lock other true",
                 "compact 2")) {
             fails("permission denied", etcdctl(actd, "--user=ann:pw " + command));
@@ -154,51 +180,46 @@ class StandbyForwardingIT extends StandbyTestBase {
     }
 
     @Test
+    @Order(1)
     void responseIsLostTooLargeOrLate_writeIsAppliedOnceAndLockIsReleased() throws IOException {
-        var etcd = startSourceWithoutUsers();
-        var responses = new TcpProxy.Link();
-        try (var proxy = new TcpProxy(
-                        urls(source), socket -> Optional.of(new TcpProxy.Route(new TcpProxy.Link(), responses)));
-                var old = etcd.connect()) {
-            standby = Members.start(servers, configureStandby(1, SMALL_HEAP, FORWARD, "--standby-of=" + via(proxy)));
-            awaitEqualContents();
-            try (var client = standby.member(0).connect()) {
-                client.put("a", "1");
-                responses.block();
-                var put = client.send(
-                        KVGrpc.getPutMethod(),
-                        PutRequest.newBuilder().setKey(bytes("once")).build());
-                Await.until("the write", () -> old.get("once").getCount() == 1);
-                proxy.disconnect();
-                responses.open();
-                assertContains(
-                        EtcdError.TIMEOUT.text(),
-                        assertThrows(ExecutionException.class, put::get).getMessage());
-                assertEquals(
-                        1,
-                        Await.retry("a read", () -> client.get("once"))
-                                .getKvs(0)
-                                .getVersion());
+        try (var old = etcd.connect();
+                var client = actd.connect()) {
+            client.put("a", "1");
+            responses.block();
+            var put = client.send(
+                    KVGrpc.getPutMethod(),
+                    PutRequest.newBuilder().setKey(bytes("once")).build());
+            Await.until("the write", () -> old.get("once").getCount() == 1);
+            proxy.disconnect();
+            responses.open();
+            assertContains(
+                    EtcdError.TIMEOUT.text(),
+                    assertThrows(ExecutionException.class, put::get).getMessage());
+            assertEquals(
+                    1, Await.retry("a read", () -> client.get("once")).getKvs(0).getVersion());
 
-                fill(client, 30, 1, 1_000_000);
-                var all = DeleteRangeRequest.newBuilder()
-                        .setKey(bytes("key/"))
-                        .setRangeEnd(bytes("key0"))
-                        .setPrevKv(true);
-                fails(EtcdError.RESPONSE_DROPPED.text(), () -> client.call(KVGrpc.getDeleteRangeMethod(), all.build()));
-                assertEquals(2, client.all(0).getCount());
+            fill(client, 30, 1, 1_000_000);
+            var all = DeleteRangeRequest.newBuilder()
+                    .setKey(bytes("key/"))
+                    .setRangeEnd(bytes("key0"))
+                    .setPrevKv(true);
+            fails(EtcdError.RESPONSE_DROPPED.text(), () -> client.call(KVGrpc.getDeleteRangeMethod(), all.build()));
+            assertEquals(2, client.all(0).getCount());
 
-                assertAbandonedLockIsDeleted(old, client, responses);
-            }
+            assertAbandonedLockIsDeleted(old, client);
+
+            // Each later change of the users makes the standby download a snapshot, which should be small.
+            client.compact(client.put("a", "4").getHeader().getRevision());
         }
+        succeeds(etcdctl(etcd, "defrag"));
     }
 
-    private void assertAbandonedLockIsDeleted(EtcdClient old, EtcdClient client, TcpProxy.Link responses) {
-        putLeased(old, "lock/holder", 7, 600);
-        putLeased(old, "session", 8, 600);
+    private void assertAbandonedLockIsDeleted(EtcdClient old, EtcdClient client) {
+        putLeased(old, "queue/holder", 3, 600);
+        putLeased(old, "session", 4, 600);
         awaitEqualContents();
         client.put("a", "2");
-        var lock = LockRequest.newBuilder().setName(bytes("lock")).setLease(8);
+        var lock = LockRequest.newBuilder().setName(bytes("queue")).setLease(4);
         var briefly = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS);
         responses.block();
         fails(
@@ -206,6 +227,6 @@ class StandbyForwardingIT extends StandbyTestBase {
                 () -> ClientCalls.blockingUnaryCall(client.channel(), LockGrpc.getLockMethod(), briefly, lock.build()));
         responses.open();
         client.put("a", "3");
-        Await.until("an empty queue", () -> old.get("lock/8").getCount() == 0);
+        Await.until("an empty queue", () -> old.get("queue/4").getCount() == 0);
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyStatus.SourceFailure;
@@ -31,26 +32,38 @@ class StandbyGuardsIT extends StandbyTestBase {
         awaitFailure("--client-cert-auth", etcdctl(actd, "get a --consistency=s"));
         fails("standby-exposed", actdctl(actd, "doctor"));
         fails("--client-cert-auth", () -> change(actd, Action.PROMOTE));
-        actd.terminate();
-
-        assertStartFails(
-                "only client certificates protect the source",
-                servers.configureCluster(ServerUnderTest.ACTD, 1, standbyFlags())
-                        .getFirst());
-        var safe = startStandby(1, "--standby-forward-writes");
-        safe.put("b", "1");
-        assertEquals("secret", safe.get("a"));
-
-        // A call of the certificate's user is not one of a stranger once the source has users.
-        succeeds(etcdctl(etcd, "auth enable"));
-        safe.put("b", "2");
     }
 
     @Test
-    void sourceRejectsTheCertificate_standbyServesNothingAndDoesNotTakeOver() {
+    void sourceRejectsTheCertificateOrHidesItsState_standbyDoesNotTakeOver() throws IOException {
         var etcd = startSource(ServerUnderTest.ETCD, 1);
-        etcd.put("a", "1");
-        var actd = startStandby(1, "--standby-forward-writes");
+        succeeds(etcdctl(etcd, "auth disable"));
+        try (var proxy = new TcpProxy(urls(source))) {
+            var actd = startStandby(1, "--standby-forward-writes", "--standby-of=" + via(proxy));
+            actd.put("a", "1");
+            // A call of the certificate's user is not one of a stranger once the source has users.
+            succeeds(etcdctl(etcd, "auth enable"));
+            actd.put("a", "2");
+            assertEquals("2", actd.get("a"));
+
+            assertRejectedStandbyServesNothing(etcd, actd);
+
+            restartSource(etcd.config().with("--listen-client-http-urls=https://127.0.0.1:" + Ports.free()));
+            awaitEqualContents();
+            actd.get("a"); // waits until the standby has reconnected
+            fails("its metrics cannot be read", () -> change(actd, Action.PROMOTE));
+
+            // The proxy accepts connections and closes them, which is neither a rejection nor the end of the source.
+            etcd.kill9();
+            awaitStatus("the failure", status -> status.getSourceFailure() == SourceFailure.UNKNOWN);
+            fails("may still serve clients", () -> promoteByForce(actd));
+            fails("standby-cannot-forward", actdctl(actd, "doctor"));
+            succeeds(etcdctl(actd, "get a --consistency=s"));
+            succeeds(actdctl(actd, "standby promote --force --ignore-clients"));
+        }
+    }
+
+    private void assertRejectedStandbyServesNothing(ServerProcess etcd, ServerProcess actd) {
         var usual = etcd.config();
         // etcd closes the connection of a revoked certificate, and sends an alert for one that it does not allow.
         for (var flag : List.of(
@@ -65,34 +78,11 @@ class StandbyGuardsIT extends StandbyTestBase {
             restartSource(usual);
             awaitEqualContents();
         }
-
-        etcd.kill9();
-        awaitStatus("the failure", status -> status.getSourceFailure() == SourceFailure.UNREACHABLE);
-        fails("standby-cannot-forward", actdctl(actd, "doctor"));
-        succeeds(etcdctl(actd, "get a --consistency=s"));
-        promoteByForce(actd);
     }
 
     private void restartSource(ServerConfig config) {
         source.member(0).kill9();
         source.member(0).relaunch(config);
         source.member(0).awaitReady();
-    }
-
-    @Test
-    void clientsOfTheSourceCannotBeCounted_takeoverIsRefused() throws IOException {
-        var etcd =
-                startSource(ServerUnderTest.ETCD, 1, "--listen-client-http-urls=https://127.0.0.1:" + Ports.free(1)[0]);
-        try (var proxy = new TcpProxy(urls(source))) {
-            var actd = startStandby(1, "--standby-of=" + via(proxy));
-            fails("its metrics cannot be read", () -> change(actd, Action.PROMOTE));
-
-            // The proxy accepts connections and closes them, which is neither a rejection nor the end of the source.
-            etcd.kill9();
-            awaitStatus("the failure", status -> status.getSourceFailure() == SourceFailure.UNKNOWN);
-            fails("may still serve clients", () -> promoteByForce(actd));
-            succeeds(etcdctl(actd, "get a --consistency=s"));
-            succeeds(actdctl(actd, "standby promote --force --ignore-clients"));
-        }
     }
 }

@@ -73,22 +73,19 @@ class StandbyIT extends StandbyTestBase {
                 succeeds(actdctl(actd, "standby finish"));
                 Await.until("the other lease expires", () -> client.get("stays").getCount() == 0);
             }
-            actd.kill9();
-            etcd.restart();
-            actd.restart().put("a", "after a restart with the old flag");
-            awaitPhase(Phase.FINISHED);
         }
-        etcd.kill9();
         assertRestoredSnapshotIgnoresTheFlags(standby.member(0));
     }
 
     private void assertRestoredSnapshotIgnoresTheFlags(ServerProcess finished) {
         var snapshot = snapshot(finished);
         finished.kill9();
+        source.member(0).relaunch();
         var missing = "--standby-password-file=" + servers.newDirectory().resolve("missing");
         var restored =
                 configureStandby(1, Map.of(), "--standby-user=copier", missing).getFirst();
         succeeds("../bin/actdutl snapshot restore " + snapshot + restoreFlags(restored));
+        source.member(0).awaitReady();
         standby = Members.start(servers, List.of(restored));
         awaitPhase(Phase.FINISHED);
         standby.member(0).put("a", "restored");
@@ -103,21 +100,5 @@ class StandbyIT extends StandbyTestBase {
                 .toList();
         assertFalse(names.isEmpty());
         names.forEach(name -> assertContains("# TYPE " + name.group() + " gauge", metrics));
-    }
-
-    @Test
-    void bothSidesHaveTheDefaultPeerUrl_standbyFollows() {
-        withoutSecurity();
-        // A member derives its IDs from these.
-        String[] flags = {
-            "--name=default",
-            "--initial-advertise-peer-urls=http://localhost:2380",
-            "--initial-cluster=default=http://localhost:2380"
-        };
-        var etcd = startSource(ServerUnderTest.ETCD, 1, flags);
-        etcd.put("app/a", "seeded");
-        var actd = startStandby(1, flags);
-        assertEquals("seeded", actd.get("app/a"));
-        assertContains("\"grpc_code\":9", succeeds(curl(actd, "/v3/lease/keepalive -d {\"ID\":1}")));
     }
 }

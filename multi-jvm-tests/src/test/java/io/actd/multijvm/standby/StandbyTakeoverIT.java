@@ -18,12 +18,20 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Takeovers from etcd that are interrupted, refused or forced. {@code StandbySimulationTest} has many more faults. */
 @Tag("slow")
 class StandbyTakeoverIT extends StandbyTestBase {
+    /** A member derives its IDs from these flags, so a source and a standby that both have them get the same IDs. */
+    private static final String[] DEFAULT_IDENTITY = {
+        "--name=default",
+        "--initial-advertise-peer-urls=http://localhost:2380",
+        "--initial-cluster=default=http://localhost:2380"
+    };
+
     private static boolean acceptsWrites(ServerProcess member) {
         try {
             member.put("probe", "");
@@ -78,13 +86,20 @@ class StandbyTakeoverIT extends StandbyTestBase {
     @Test
     void secondStandby_takesOverOnlyByForceWhenTheSourceIsLost() {
         withoutSecurity();
-        var etcd = startSource(ServerUnderTest.ETCD, 1);
-        var first = startStandby(1);
-        var second = startStandby(1);
+        var etcd = startSource(ServerUnderTest.ETCD, 1, DEFAULT_IDENTITY);
+        etcd.put("a", "seeded");
+        var first = startStandby(List.of(
+                configureStandby(1, Map.of(), DEFAULT_IDENTITY).getFirst(),
+                configureStandby(1, Map.of()).getFirst()));
+        var second = standby.member(1);
+        assertEquals("seeded", first.get("a"));
+        assertContains("\"grpc_code\":9", succeeds(curl(first, "/v3/lease/keepalive -d {\"ID\":1}")));
+
         long revision = etcd.put("a", "1").getHeader().getRevision();
         assertContains("1 watch streams", promoteDespiteClients(first));
         fails("another standby has fenced it", () -> change(second, Action.PROMOTE));
         fails("the source works", () -> promoteByForce(second));
+        first.kill9();
         awaitEqualContents();
         etcd.kill9();
         try (var client = second.connect();

@@ -3,13 +3,13 @@ package io.actd.multijvm.standby;
 import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
+import io.actd.multijvm.JavaOptions;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.Certificates;
 import io.actd.multijvm.client.EtcdClient;
@@ -42,9 +42,11 @@ import io.actd.protocol.extension.StandbyChangeRequest.Action;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.protocol.extension.StandbyStatus;
 import io.actd.testkit.Etcd;
+import io.actd.testkit.Polling;
 import io.actd.testkit.TcpProxy;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -63,7 +66,10 @@ import org.junit.jupiter.api.function.Executable;
  */
 abstract class StandbyTestBase {
     static final Map<String, String> SMALL_HEAP =
-            Map.of("ACTD_JAVA_OPTS", "-Xmx128m -XX:MaxDirectMemorySize=64m -XX:TieredStopAtLevel=1");
+            JavaOptions.environment("-Xmx128m -XX:MaxDirectMemorySize=64m");
+
+    /** Each poll opens connections, mostly with TLS, and the comparison of contents hashes both stores. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
     @RegisterExtension
     final Servers servers = new Servers();
@@ -167,12 +173,6 @@ abstract class StandbyTestBase {
                 .toArray(String[]::new);
     }
 
-    void assertStartFails(String expected, ServerConfig config) {
-        var member = servers.launch(config);
-        assertFalse(member.awaitReadyOrExit());
-        assertContains(expected, member.log().tail(10));
-    }
-
     /** Returns the settings of a standby of the source. A later flag overrides an earlier one. */
     List<ServerConfig> configureStandby(int size, Map<String, String> environment, String... flags) {
         return configure(ServerUnderTest.ACTD, size, ObjectArrays.concat(standbyFlags(), flags, String.class)).stream()
@@ -190,14 +190,23 @@ abstract class StandbyTestBase {
         return standby.member(0);
     }
 
-    StandbyStatus awaitPhase(Phase phase) {
-        return awaitStatus("the phase " + phase, status -> status.getState().getPhase() == phase);
+    static <T> T poll(String what, Supplier<Optional<T>> value) {
+        return Polling.await(what, Await.TIMEOUT, POLL_INTERVAL, value);
     }
 
-    /** Waits until all running members of the standby report such a status. */
+    StandbyStatus awaitPhase(Phase phase) {
+        return awaitStatus(
+                "the phase " + phase, POLL_INTERVAL, status -> status.getState().getPhase() == phase);
+    }
+
+    /** Waits until all running members of the standby report such a status, which may last only briefly. */
     StandbyStatus awaitStatus(String what, Predicate<StandbyStatus> condition) {
+        return awaitStatus(what, Duration.ofMillis(100), condition);
+    }
+
+    private StandbyStatus awaitStatus(String what, Duration interval, Predicate<StandbyStatus> condition) {
         return standby.running().stream()
-                .map(member -> Await.pollSlowly(what + " at " + member, () -> member.tryCall(
+                .map(member -> Polling.await(what + " at " + member, Await.TIMEOUT, interval, () -> member.tryCall(
                                 ExtensionGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance())
                         .filter(status -> !status.getStarting())
                         .map(ClusterStatusResponse::getStandby)
@@ -210,7 +219,7 @@ abstract class StandbyTestBase {
         var last = new AtomicReference<Object>();
         for (var member : standby.running()) {
             assertDoesNotThrow(
-                    () -> Await.pollSlowly("equal contents", () -> {
+                    () -> poll("equal contents", () -> {
                         try {
                             var both = List.of(Contents.of(source.leader()), Contents.of(member));
                             last.set(both);
@@ -238,10 +247,6 @@ abstract class StandbyTestBase {
         var result = run(line);
         assertNotEquals(0, result.exitCode(), line + ": " + result.all());
         assertContains(expected, result.all());
-    }
-
-    static void awaitSuccess(String line) {
-        Await.pollSlowly(line, () -> Optional.of(run(line)).filter(result -> result.exitCode() == 0));
     }
 
     static void awaitFailure(String expected, String line) {

@@ -1,11 +1,13 @@
 package io.actd.multijvm.standby;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.Sets;
+import com.google.common.io.Closer;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.kubernetes.KubeApiServer;
 import io.actd.multijvm.server.ExternalCommand;
@@ -40,6 +42,9 @@ class StandbyTutorialIT {
     /** The pause after each run of kubectl, which leaves CPU time for the members that start. */
     private static final Duration COMMAND_INTERVAL = Duration.ofMillis(TestSize.of(500, 0));
 
+    /** The API servers that use etcd until the clients have moved. The one that uses the standby always runs. */
+    private static final int OLD_API_SERVERS = TestSize.of(0, 1);
+
     @TempDir
     Path directory;
 
@@ -52,19 +57,24 @@ class StandbyTutorialIT {
         runSection("Start the standby");
         try (var patroni = new Patroni(postgres, ETCD.getFirst());
                 var lockers = new Lockers();
-                var oldApi = new KubeApiServer(before, urls(ETCD))) {
+                var oldApis = Closer.create()) {
+            for (int i = 0; i < OLD_API_SERVERS; i++) {
+                var oldApi = new KubeApiServer(before, urls(ETCD));
+                oldApis.register(oldApi::close);
+                oldApis.register(new Load(oldApi)::stop);
+            }
             var primary = patroni.awaitPrimary();
             var oldLocker = lockers.start(ETCD.getLast());
-            var oldLoad = new Load(oldApi);
             runSection("Move the clients");
             lockers.start(ACTD.getFirst());
-            patroni.moveTo(ACTD.getFirst());
+            var patroniMoved = CompletableFuture.runAsync(
+                    () -> assertDoesNotThrow(() -> patroni.moveTo(ACTD.getFirst())), Thread.ofVirtual()::start);
             try (var api = new KubeApiServer(after, urls(ACTD))) {
+                patroniMoved.join();
                 var load = new Load(api);
                 load.awaitObjects();
                 lockers.awaitRounds();
-                oldLoad.stop();
-                oldApi.close();
+                oldApis.close();
                 oldLocker.stop();
                 lockers.start(ACTD.getLast());
                 var counters = counters(api);

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 /** A cluster of the previous release and its standby are upgraded member by member, while a client writes. */
 @Tag("slow")
 class StandbyUpgradeIT extends StandbyTestBase {
-    private static final int WRITES_PER_STEP = 20;
-    private static final Duration THINK_TIME = Duration.ofMillis(20);
+    private static final int WRITES_PER_STEP = TestSize.of(5, 20);
+    private static final Duration THINK_TIME = Duration.ofMillis(TestSize.of(200, 20));
 
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final AtomicBoolean stopped = new AtomicBoolean();
@@ -52,10 +52,12 @@ class StandbyUpgradeIT extends StandbyTestBase {
     }
 
     private void write() {
-        while (!stopped.get()) {
-            source.member(0).put("key/" + acknowledged.get(), "v");
-            acknowledged.incrementAndGet();
-            Await.elapse(THINK_TIME);
+        try (var client = source.member(0).connect()) {
+            while (!stopped.get()) {
+                Await.retry("a put", () -> client.put("key/" + acknowledged.get(), "v"));
+                acknowledged.incrementAndGet();
+                Await.elapse(THINK_TIME);
+            }
         }
     }
 
