@@ -18,6 +18,7 @@ import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MemberListRequest;
+import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -32,10 +33,13 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Drives one three-member cluster with etcdctl, from its bootstrap to the loss of two members. */
+/** Drives one three-member cluster with etcdctl, from its bootstrap to the loss of its quorum. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class ClusterIT {
@@ -61,15 +65,23 @@ class ClusterIT {
     static final Servers SERVERS = new Servers();
 
     private static Members<ServerProcess> cluster;
+    private static Path triggers;
 
     @BeforeAll
     static void bootstrap() {
         Etcd.binary("etcdctl"); // skips all steps, because one that is skipped halfway leaves a member down
-        cluster = Members.start(SERVERS, 3, "--snapshot-count=100", "--snapshot-catchup-entries=10");
+        triggers = SERVERS.newDirectory();
+        var configs = SERVERS.configureCluster(
+                ServerUnderTest.underTest(), 3, "--snapshot-count=100", "--snapshot-catchup-entries=10");
+        cluster = Members.start(
+                SERVERS,
+                configs.stream()
+                        .map(config -> DegradedMember.configure(config, triggers))
+                        .toList());
         cluster.member(0).put("by-m1", "v");
     }
 
-    /** After the last step only one member runs, so there is nothing to compare. */
+    /** After the last steps at most one member runs, so there is nothing to compare. */
     @AfterEach
     void assertEqualHashes() {
         if (cluster.running().size() > 1) cluster.awaitEqualHashes();
@@ -132,7 +144,8 @@ class ClusterIT {
         var metrics = new ClusterMetrics(cluster);
         metrics.assertRolesAndPeers();
         metrics.assertProposalsAreCounted();
-        metrics.assertLeaderRestartIsReported();
+        var restarted = metrics.assertLeaderRestartIsReported();
+        assertEquals(TrialStart.ESTABLISHED, TrialStart.awaitVerdict(restarted));
     }
 
     // MT-12
@@ -220,30 +233,69 @@ class ClusterIT {
         assertEquals(3, out(any, "member", "list").lines().count());
     }
 
-    // LM-1, MD-2, RG-3
     @Test
     @Order(6)
-    void quorumLost_servesOnlySerializableReads() {
-        ServerProcess survivor = cluster.follower();
-        for (ServerProcess other : cluster.members()) {
-            if (other != survivor) other.kill9();
+    void degradedMember_goClientContinuesOnTheOthers() throws IOException {
+        Assumptions.assumeTrue(
+                ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd keeps the clients of a slow member");
+        new DegradedMember(cluster, triggers).assertGoClientContinuesOnTheOthers();
+    }
+
+    @Test
+    @Order(7)
+    void memberIsRemovedWhileItIsDown_logsThatAtItsNextStart() {
+        ServerProcess removed = cluster.member(2);
+        var remove = MemberRemoveRequest.newBuilder().setID(removed.id()).build();
+        removed.kill9();
+        cluster.leader().callUntilDone(ClusterGrpc.getMemberRemoveMethod(), remove, "member not found");
+        for (ServerProcess member : cluster.running()) member.get("by-m1"); // waits until it has applied the removal
+
+        assertEquals(TrialStart.REMOVED, TrialStart.run(removed));
+        for (ServerProcess member : cluster.running()) {
+            assertEquals(Optional.empty(), member.log().find(line -> line.contains(TrialStart.REMOVED)));
         }
+    }
+
+    // LM-1, MD-2, RG-3
+    @Test
+    @Order(8)
+    void quorumLost_servesOnlySerializableReads() {
+        ServerProcess survivor = cluster.member(1);
+        cluster.member(0).kill9();
         Await.until("no leader is known", () -> survivor.status()
                 .filter(status -> status.getLeader() == 0)
                 .isPresent());
+        // The put, the health check and the linearizable list all wait for a timeout.
+        var proposal = CompletableFuture.runAsync(
+                () -> {
+                    if (ServerUnderTest.underTest() == ServerUnderTest.ACTD) {
+                        ClusterMetrics.assertProposalWithoutMajorityFails(survivor);
+                    }
+                },
+                Thread::startVirtualThread);
+
         assertEquals("by-m1\nv\n", out(survivor, "get", "by-m1", "--consistency=s"));
         var health = List.of(Etcd.binary("etcdctl"), "--endpoints", survivor.endpoint(), "endpoint", "health");
         var shortTimeout = Map.of("ETCDCTL_COMMAND_TIMEOUT", "2s"); // etcdctl retries until then
         assertEquals(1, ExternalCommand.run(health, shortTimeout, "").exitCode());
-        assertEquals(3, memberCount(survivor, false));
+        assertEquals(2, memberCount(survivor, false));
         assertEquals(
                 "UNAVAILABLE: etcdserver: request timed out",
                 assertThrows(StatusRuntimeException.class, () -> memberCount(survivor, true))
                         .getMessage());
         assertRequireLeaderCallsFail(survivor);
-        if (ServerUnderTest.underTest() == ServerUnderTest.ACTD) {
-            ClusterMetrics.assertProposalWithoutMajorityFails(survivor);
-        }
+        proposal.join();
+    }
+
+    @Test
+    @Order(9)
+    void otherClusterAtThePeersAddress_memberLogsTheMismatchAtItsNextStart() {
+        cluster.members().forEach(ServerProcess::kill9);
+        ServerConfig peer = cluster.member(0).config();
+        ServerConfig empty = peer.with(SERVERS.newDirectory().resolve("data"), peer.clientPort(), peer.peerPort());
+        SERVERS.launch(empty.in("", peer.name())).awaitReady();
+
+        assertEquals(TrialStart.OTHER_CLUSTER, TrialStart.run(cluster.member(1)));
     }
 
     /** Whether the change was made, now or by an earlier attempt whose response was lost. */

@@ -81,8 +81,8 @@ final class ClusterMetrics {
         });
     }
 
-    /** Kills the leader, which its peers must report as unreachable, and lets it catch up. */
-    void assertLeaderRestartIsReported() {
+    /** Kills the leader, which its peers must report as unreachable, lets it catch up, and returns it. */
+    ServerProcess assertLeaderRestartIsReported() {
         ServerProcess killed = cluster.leader();
         String id = hex(killed);
         List<ServerProcess> survivors =
@@ -117,6 +117,7 @@ final class ClusterMetrics {
         for (ServerProcess member : cluster.members()) {
             awaitValue(member, "etcd_debugging_mvcc_keys_total", (double) keys);
         }
+        return killed;
     }
 
     static void assertProposalWithoutMajorityFails(ServerProcess left) {

@@ -1,16 +1,15 @@
-package io.actd.multijvm.kubernetes;
+package io.actd.multijvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
-import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.multijvm.server.Servers;
 import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
@@ -22,46 +21,41 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import java.util.Optional;
 
-/** etcd's Go client leaves a member whose store falls behind (docs/operations/slow-members.md). */
-@Tag("slow")
-class DegradedMemberIT {
-    @RegisterExtension
-    final Servers servers = new Servers();
+/** Makes the store of a follower of {@link ClusterIT} fall behind (docs/operations/slow-members.md). */
+final class DegradedMember {
+    private final Members<ServerProcess> cluster;
+    private final Path directory;
+    private final ServerProcess slow;
+    private final Path trigger;
 
-    private Path trigger;
-    private Members<ServerProcess> cluster;
-    private ServerProcess slow;
-
-    @BeforeEach
-    void start() {
-        assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd keeps the clients of a slow member");
-        var triggers = servers.newDirectory();
-        var configs = servers.configureCluster(ServerUnderTest.ACTD, 3).stream()
-                .map(config -> config.withEnvironment(
-                        FailpointSchedule.environment("actor-applier=sleep(5000)@" + triggers.resolve(config.name()))));
-        cluster = Members.start(servers, configs.toList());
+    /** @param directory the one with which the members were {@linkplain #configure configured} */
+    DegradedMember(Members<ServerProcess> cluster, Path directory) {
+        this.cluster = cluster;
+        this.directory = directory;
         slow = cluster.follower();
-        trigger = triggers.resolve(slow.name());
+        trigger = directory.resolve(slow.name());
     }
 
-    @Test
-    void degradedMember_goClientContinuesOnTheOthers() throws IOException {
-        cluster.members().forEach(member -> Await.retry("a first write", () -> member.put("load", "")));
-        var lease = etcdctl("lease grant 60").split(" ", -1)[1];
+    /** Returns the same member, whose store is slow while the directory has a file with the member's name. */
+    static ServerConfig configure(ServerConfig member, Path directory) {
+        return member.withEnvironment(
+                FailpointSchedule.environment("actor-applier=sleep(5000)@" + directory.resolve(member.name())));
+    }
+
+    void assertGoClientContinuesOnTheOthers() throws IOException {
+        cluster.members().forEach(member -> member.put("load", ""));
+        var lease = etcdctl("lease grant 30").split(" ", -1)[1];
         var others = cluster.members().stream().filter(member -> member != slow).toList();
         others.forEach(ServerProcess::pause); // so that the streams begin on the slow member
         try (var watch = launchEtcdctl("watch k --rev=1");
                 var keepAlive = launchEtcdctl("lease keep-alive " + lease)) {
-            Await.pollSlowly(
-                    "the watch has begun",
-                    () -> Tools.get(slow.config().clientUrl() + "/metrics").filter(metrics -> metrics.lines()
-                            .anyMatch(
-                                    line -> line.matches("grpc_server_started_total.*etcdserverpb.Watch.* [1-9].*"))));
+            Await.pollSlowly("the watch has begun", () -> ScrapedMetrics.of(slow)
+                    .text()
+                    .lines()
+                    .filter(line -> line.matches("grpc_server_started_total.*etcdserverpb.Watch.* [1-9].*"))
+                    .findAny());
             others.forEach(ServerProcess::resume);
             degrade();
             assertWatchResumes(watch, lease);
@@ -74,6 +68,7 @@ class DegradedMemberIT {
             recover();
             assertEquals("value-9", slow.get("k"));
         }
+        etcdctl("lease revoke " + lease);
     }
 
     private void assertWatchResumes(ExternalMember watch, String lease) {
@@ -82,11 +77,12 @@ class DegradedMemberIT {
     }
 
     private void assertStillDegraded() {
-        var metrics = Tools.get(slow.config().clientUrl() + "/metrics").orElseThrow();
+        var metrics = ScrapedMetrics.await(slow).text();
         assertTrue(metrics.contains("\nactd_out_of_service 1"), "the member is still degraded");
     }
 
     private void degrade() throws IOException {
+        int earlierLines = slow.log().all().size();
         Files.createFile(trigger);
         var healthy = cluster.members().stream()
                 .filter(member -> member != slow)
@@ -97,13 +93,16 @@ class DegradedMemberIT {
         // A store that has merely stalled accepts writes again after each of its slow steps, and those time out.
         Await.pollSlowly("the member is far behind", () -> {
             for (int i = 0; i < 10; i++) healthy.tryCall(KVGrpc.getPutMethod(), put);
-            return slow.log().find(line -> line.contains("refuses calls, because its store is far behind"));
+            return slow.log().all().stream()
+                    .skip(earlierLines)
+                    .filter(line -> line.contains("refuses calls, because its store is far behind"))
+                    .findAny();
         });
     }
 
     private void recover() throws IOException {
         Files.delete(trigger);
-        Await.pollSlowly("the member is ready", () -> Tools.get(slow.config().clientUrl() + "/readyz"));
+        Await.pollSlowly("the member is ready", () -> Optional.of(slow).filter(ScrapedMetrics::isReady));
         slow.awaitStatus();
     }
 
@@ -114,11 +113,13 @@ class DegradedMemberIT {
     }
 
     private String etcdctl(String arguments) {
-        return Tools.output(ExternalCommand.run(etcdctlCommand(arguments), Map.of(), ""));
+        var result = ExternalCommand.run(etcdctlCommand(arguments), Map.of(), "");
+        assertEquals(0, result.exitCode(), result.all());
+        return result.out();
     }
 
     private ExternalMember launchEtcdctl(String arguments) {
-        var log = servers.newDirectory().resolve("etcdctl.log");
+        var log = directory.resolve(arguments.split(" ", 2)[0] + ".log");
         return new ExternalMember(etcdctlCommand(arguments), Map.of("ETCDCTL_DIAL_TIMEOUT", "60s"), log);
     }
 }
