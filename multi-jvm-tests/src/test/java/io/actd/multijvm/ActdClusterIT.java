@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerUnderTest;
-import io.actd.testkit.Etcd;
 import io.actd.testkit.LogLines;
 import io.actd.testkit.Ports;
 import java.io.IOException;
@@ -18,9 +17,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -67,9 +66,10 @@ class ActdClusterIT {
         // A test run in the background ignores SIGINT, and its child processes would inherit that.
         Process cluster = launch(
                 "cluster.log", "env", "--default-signal=INT,TERM", SCRIPT, "--data", data(), "--ports", allPorts());
-        List<String> all = endpoints();
-        Await.until("all serve", () -> etcdctl(all, "endpoint", "health").exitCode() == 0);
-        for (String name : NAMES) assertTrue(status(name).startsWith(name + " is running as "));
+        for (String name : NAMES) {
+            Await.pollSlowly(name + " runs", () -> Optional.of(status(name))
+                    .filter(line -> line.startsWith(name + " is running as ")));
+        }
 
         assertEquals(0, command("kill", "m1").exitCode());
         assertEquals("m1 is down", status("m1"));
@@ -104,13 +104,6 @@ class ActdClusterIT {
         return ExternalCommand.run(line, Map.of(), "");
     }
 
-    private static ExternalCommand.Result etcdctl(List<String> endpoints, String... args) {
-        List<String> line =
-                new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints", String.join(",", endpoints)));
-        line.addAll(List.of(args));
-        return ExternalCommand.run(line, Map.of(), "");
-    }
-
     private Process launch(String log, String... args) throws IOException {
         Process process = new ProcessBuilder(args)
                 .redirectErrorStream(true)
@@ -122,10 +115,6 @@ class ActdClusterIT {
 
     private String data() {
         return dir.resolve("data").toString();
-    }
-
-    private List<String> endpoints() {
-        return IntStream.of(0, 2, 4).mapToObj(i -> "127.0.0.1:" + ports[i]).toList();
     }
 
     private String allPorts() {

@@ -16,7 +16,6 @@ import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,17 +46,17 @@ class FirstStartIT {
 
     @ParameterizedTest
     @MethodSource("failpoints")
-    void singleMemberKilledAtFailpoint_nextStartServes(String failpoint) {
+    void singleMemberKilledAtFailpoint_nextStartServesAndCanBeJoined(String failpoint) {
         ServerConfig config = servers.configure(ServerUnderTest.underTest());
         ServerProcess dying =
                 servers.launch(config.withEnvironment(FailpointSchedule.environment(failpoint + "=halt")));
         assertEquals(ServerProcess.KILLED, dying.awaitExit(), failpoint);
-        assertServes(servers.launch(config).awaitReady());
+        ServerProcess first = servers.launch(config).awaitReady();
+        assertServes(first);
+        assertJoiningMemberSaysWhyItWaitsAndKeepsTrying(first);
     }
 
-    @Test
-    void peerDoesNotRespond_joiningMemberSaysWhyAndKeepsTrying() {
-        ServerProcess first = servers.start();
+    private void assertJoiningMemberSaysWhyItWaitsAndKeepsTrying(ServerProcess first) {
         ServerConfig config = servers.configure(ServerUnderTest.underTest());
         addLearner(first, config.peerUrl());
         first.pause();

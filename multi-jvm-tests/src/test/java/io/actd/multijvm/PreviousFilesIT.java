@@ -20,9 +20,11 @@ import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.actd.testkit.ExternalMember;
+import io.actd.testkit.Polling;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,16 +34,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** This build opens the files that the server and the tools of the previous release have written. */
+/**
+ * This build continues the data directory and the backup of the previous release, also with that release's tool.
+ * {@code EveryReleaseTest} opens the files of each release.
+ */
 @Tag("slow")
 class PreviousFilesIT {
     private static final String ACTDCTL = "../bin/actdctl";
+
+    /** Each listing of the backup starts a JVM. */
+    private static final Duration LIST_INTERVAL = Duration.ofMillis(1500);
 
     @RegisterExtension
     static final Servers SERVERS = new Servers();
 
     private static ServerConfig killed;
-    private static Path snapshot;
     private static Path backup;
     private static String requestId;
     private static long firstRevision;
@@ -51,8 +58,6 @@ class PreviousFilesIT {
     static void runPreviousRelease() throws Exception {
         var member = SERVERS.start(ServerUnderTest.PREVIOUS_ACTD);
         var tool = previousActdctl();
-        var endpoints = "--endpoints=" + member.endpoint();
-        snapshot = SERVERS.newDirectory().resolve("snapshot.db");
         backup = SERVERS.newDirectory().resolve("backup");
         requestId = System.currentTimeMillis() + "-once";
         try (var client = member.connect()) {
@@ -70,16 +75,10 @@ class PreviousFilesIT {
                 awaitSaved(client.delete("deleted").getHeader().getRevision());
                 saving.kill9();
             }
-            run(tool, endpoints, "snapshot", "save", snapshot.toString());
             keyValues = client.all(0).getKvsList();
         }
         member.kill9();
         killed = member.config();
-    }
-
-    @Test
-    void snapshot_isRestored() {
-        assertHasEverything(restore("snapshot", snapshot));
     }
 
     @Test
@@ -97,7 +96,7 @@ class PreviousFilesIT {
             }
         }
         run(ACTDCTL, "backup", "verify", backup.toString());
-        assertHasEverything(restore("backup", backup));
+        assertHasEverything(restoreBackup());
     }
 
     private static String previousActdctl() {
@@ -144,7 +143,8 @@ class PreviousFilesIT {
     }
 
     private static void awaitSaved(long revision) {
-        Await.pollSlowly("the backup has revision " + revision, () -> saved().filter(saved -> saved >= revision));
+        Polling.await("the backup has revision " + revision, Await.TIMEOUT, LIST_INTERVAL, () -> saved().filter(
+                        saved -> saved >= revision));
     }
 
     /** The newest revision that can be restored from the backup. */
@@ -155,13 +155,13 @@ class PreviousFilesIT {
         return last.find() ? Optional.of(Long.parseLong(last.group(1))) : Optional.empty();
     }
 
-    private static ServerConfig restore(String kind, Path source) {
+    private static ServerConfig restoreBackup() {
         var config = SERVERS.configure(ServerUnderTest.ACTD);
         run(
                 "../bin/actdutl",
-                kind,
+                "backup",
                 "restore",
-                source.toString(),
+                backup.toString(),
                 "--data-dir=" + config.dataDir(),
                 "--initial-cluster=default=" + config.peerUrl(),
                 "--initial-advertise-peer-urls=" + config.peerUrl());

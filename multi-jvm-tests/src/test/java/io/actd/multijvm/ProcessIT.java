@@ -30,8 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The exit codes, log lines and signals that scripts and supervisors rely on (operations.md §1, §5, §9). */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -71,8 +69,9 @@ class ProcessIT {
 
     // spec OP-62, OP-83: an open watch does not keep a member from stopping
     @Test
-    void sigtermWithOpenWatch_exitsCleanlyAndKeepsData() throws Exception {
-        ServerProcess server = servers.start();
+    void startedAndStoppedAsBySystemd_notifiesExitsCleanlyAndKeepsData() throws Exception {
+        ServerConfig config = servers.configure(ServerUnderTest.underTest());
+        ServerProcess server = startAndAwaitNotification(config, "");
         server.put("k", "v");
         try (EtcdClient client = server.connect();
                 var watch = client.watch()) {
@@ -81,27 +80,20 @@ class ProcessIT {
             assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
             watch.stream().awaitClose();
         }
-        server.restart();
+        server = startAndAwaitNotification(config, "@");
         assertEquals("v", server.get("k"));
         assertEquals(ServerUnderTest.underTest().terminatedStatus(), server.terminate());
         assertLogIsJsonWithoutErrors(server);
     }
 
-    // etcd#2277, spec OP-121: etcd's unit does not count the status 143 as a clean stop
-    @Test
-    void sigtermBeforeTheMemberIsReady_exitsCleanly() {
-        var waiting = servers.launch(
-                servers.configureCluster(ServerUnderTest.underTest(), 2).getFirst());
-        waiting.log().await("Running: ", Await.TIMEOUT);
-        assertEquals(ServerUnderTest.underTest().terminatedStatus(), waiting.terminate());
-    }
-
-    // spec OP-121: without NotifyAccess, systemd ignores the notifications of other processes
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void notifySocket_getsReadyFromTheMainProcess(boolean abstractNamespace) {
+    /**
+     * Without NotifyAccess, systemd ignores the notifications of other processes than the main one (spec OP-121).
+     *
+     * @param socketPrefix {@code @} for a socket in the abstract namespace, empty for a file
+     */
+    private ServerProcess startAndAwaitNotification(ServerConfig config, String socketPrefix) {
         var directory = servers.newDirectory();
-        var socket = (abstractNamespace ? "@" : "") + directory.resolve("notify");
+        var socket = socketPrefix + directory.resolve("notify");
         var script = """
                 import signal, socket, struct, sys
                 notices = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -115,11 +107,19 @@ class ProcessIT {
         try (var systemd =
                 new ExternalMember(List.of("python3", "-c", script, socket), Map.of(), directory.resolve("log"))) {
             systemd.log().await("listening", Await.TIMEOUT);
-            var server = servers.launch(
-                    servers.configure(ServerUnderTest.underTest()).withEnvironment(Map.of("NOTIFY_SOCKET", socket)));
+            var server = servers.launch(config.withEnvironment(Map.of("NOTIFY_SOCKET", socket)));
             assertEquals("READY=1 from " + server.pid(), systemd.log().await("READY", Await.TIMEOUT));
-            server.put("k", "v");
+            return server;
         }
+    }
+
+    // etcd#2277, spec OP-121: etcd's unit does not count the status 143 as a clean stop
+    @Test
+    void sigtermBeforeTheMemberIsReady_exitsCleanly() {
+        var waiting = servers.launch(
+                servers.configureCluster(ServerUnderTest.underTest(), 2).getFirst());
+        waiting.log().await("Running: ", Await.TIMEOUT);
+        assertEquals(ServerUnderTest.underTest().terminatedStatus(), waiting.terminate());
     }
 
     // spec OP-62

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.multijvm.JavaOptions;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.BytesMethod;
 import io.actd.multijvm.client.EtcdClient;
@@ -27,7 +28,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Clients that violate the protocol get a clear error or no response. Other clients are unaffected, and memory stays
@@ -66,7 +68,7 @@ class BadInputIT {
     static void startServer() {
         // With a small heap, a leak soon exhausts the memory and terminates the process.
         ServerConfig config =
-                SERVERS.configure(ServerUnderTest.underTest()).withEnvironment(Map.of("ACTD_JAVA_OPTS", "-Xmx512m"));
+                SERVERS.configure(ServerUnderTest.underTest()).withEnvironment(JavaOptions.environment("-Xmx512m"));
         server = SERVERS.launch(config).awaitReady();
         memoryAtStart = memory();
         if (ServerUnderTest.underTest() == ServerUnderTest.ACTD) scrapeBytes = metric(PARTIAL_REQUESTS);
@@ -171,6 +173,12 @@ class BadInputIT {
         byte[] put = RawHttp2.grpcFrame(0, 3, new byte[] {0x0a, 0x01, 'k'});
         client.call(stream, PUT, "application/grpc").frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, put);
         assertTrue(client.receivesMessage(stream));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.actd.multijvm.badinput.MalformedCalls#all")
+    void malformedCall_doesNotAffectOtherStreams(MalformedCalls.MalformedCall malformed) {
+        MalformedCalls.assertOtherStreamsAreServed(server, malformed);
     }
 
     @Test

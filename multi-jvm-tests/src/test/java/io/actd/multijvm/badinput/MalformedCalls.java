@@ -5,33 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.ServerProcess;
-import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A malformed call does not disturb other calls on its connection, which a proxy may share between many clients. */
-@Tag("slow")
-class ClientIsolationIT {
+/** Malformed calls that must not disturb other calls on their connection, which a proxy may share between clients. */
+final class MalformedCalls {
     private static final String RANGE = "/etcdserverpb.KV/Range";
     private static final byte[] CANCEL = {0, 0, 0, 8};
 
-    @RegisterExtension
-    static final Servers SERVERS = new Servers();
-
-    private static ServerProcess server;
+    private MalformedCalls() {}
 
     /** A malformed call. */
-    private record MalformedCall(String name, Sender sender) {
-        private interface Sender {
+    record MalformedCall(String name, Sender sender) {
+        interface Sender {
             void send(RawHttp2 connection, int stream);
         }
 
@@ -41,12 +31,7 @@ class ClientIsolationIT {
         }
     }
 
-    @BeforeAll
-    static void startServer() {
-        server = SERVERS.start();
-    }
-
-    static List<MalformedCall> oddCalls() {
+    static List<MalformedCall> all() {
         return List.of(
                 withField("x-long", "v".repeat(100_000)),
                 withField("x-" + "n".repeat(5_000), "v"),
@@ -118,9 +103,7 @@ class ClientIsolationIT {
         return RawHttp2.grpcFrame(0, bytes.length, bytes);
     }
 
-    @ParameterizedTest
-    @MethodSource("oddCalls")
-    void malformedCall_doesNotAffectOtherStreams(MalformedCall malformed) {
+    static void assertOtherStreamsAreServed(ServerProcess server, MalformedCall malformed) {
         var create = WatchCreateRequest.newBuilder().setKey(EtcdClient.bytes("watched"));
         try (RawHttp2 connection = RawHttp2.connect(server.endpoint()).sendPreface();
                 EtcdClient other = server.connect()) {
