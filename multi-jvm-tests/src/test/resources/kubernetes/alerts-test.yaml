@@ -28,18 +28,6 @@ tests:
           - {labels: '{alertname="ActdNoQuorum",job="x",namespace="1"}', value: 1}
           - {labels: '{alertname="ActdNoLeader",job="x",namespace="1",instance="a"}', value: 1}
           - {labels: '{alertname="ActdReplicaNoLeader",job="x",namespace="1",instance="b"}', value: 1}
-  - name: all members stay down for more than a day
-    interval: 1m
-    input_series:
-      - {series: 'up{job="x",instance="a"}', values: '1 0+0x1500'}
-      - {series: 'actd_cluster_voters{job="x",instance="a"}', values: '3 stale'}
-      - {series: 'etcd_server_has_leader{job="x",instance="a"}', values: '1 stale'}
-    promql_expr_test:
-      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
-        eval_time: 25h
-        exp_samples:
-          - {labels: '{alertname="ActdMemberDown",job="x",instance="a"}', value: 1}
-          - {labels: '{alertname="ActdNoQuorum",job="x"}', value: 1}
   - name: targets with the default jobs have never responded
     interval: 1m
     input_series:

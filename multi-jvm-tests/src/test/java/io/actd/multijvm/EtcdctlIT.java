@@ -10,6 +10,7 @@ import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.LogLines;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +30,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class EtcdctlIT {
+    /** etcdctl prints all formats from the same response, and JSON shows each of its fields. */
+    private static final List<String> FORMATS = TestSize.of(List.of("json"), List.of("simple", "json", "fields"));
+
     @RegisterExtension
     static final Servers SERVERS = new Servers();
 
@@ -72,7 +76,7 @@ class EtcdctlIT {
     @Test
     @Order(2)
     void keyCommands_printTheSame() {
-        for (String format : List.of("simple", "json", "fields")) {
+        for (String format : FORMATS) {
             assertSameOutput("", "put", "k1", "v1", "-w", format);
             assertSameOutput("", "put", "k1", "v2", "--prev-kv", "-w", format);
             assertSameOutput("piped", "put", "k2", "-w", format);
@@ -115,7 +119,7 @@ class EtcdctlIT {
     @Test
     @Order(3)
     void leaseCommands_printTheSame() {
-        for (String format : List.of("simple", "json", "fields")) {
+        for (String format : FORMATS) {
             String ours = grant(server);
             String theirs = grant(etcd);
             compare(
@@ -139,7 +143,7 @@ class EtcdctlIT {
     @Test
     @Order(4)
     void clusterCommands_printTheSameShape() {
-        for (String format : List.of("simple", "json", "fields")) {
+        for (String format : FORMATS) {
             assertSameOutput("", "endpoint", "hashkv", "-w", format);
             assertSameOutput("", "endpoint", "status", "-w", format);
             assertSameOutput("", "member", "list", "-w", format);

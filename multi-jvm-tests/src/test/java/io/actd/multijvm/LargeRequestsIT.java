@@ -12,23 +12,29 @@ import io.actd.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Large, valid requests of all kinds, in random order and at the same time, against three members with the heap of a
+ * Large, valid requests of all kinds, in random order and at the same time, against members with the heap of a
  * 256 MiB container. {@code -Dfaults.seed=N} chooses another order, {@code -Dfaults.scale=N} runs N rounds.
  */
 @Tag("slow")
 class LargeRequestsIT {
-    private static final String HEAP = "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2 -XX:TieredStopAtLevel=1";
+    private static final String HEAP = "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2";
+
+    /** The small size leaves the replication of large entries to {@link FullHeapIT}. */
+    private static final int MEMBERS = TestSize.of(1, 3);
+
+    private static final int CLIENTS = 3;
 
     /** The small size leaves floods of simple calls to MemoryConformanceTest, which has one for each operation. */
     private static final List<String> SIMPLE_FLOODS = List.of(
@@ -46,30 +52,29 @@ class LargeRequestsIT {
 
     @Test
     void largeRequestsOnSmallHeaps_noMemberCrashesOrFailsToRestart() {
-        var cluster = Members.start(servers, Map.of("ACTD_JAVA_OPTS", HEAP), 3);
+        var cluster = Members.start(servers, JavaOptions.environment(HEAP), MEMBERS);
         for (int round = 0; round < Integer.getInteger("faults.scale", 1); round++) {
             fillWhileAFollowerIsDown(cluster);
-            var asked = cluster.member(random.nextInt(3));
-            var restarted = TestSize.of(List.of(asked), cluster.members());
+            var asked = cluster.member(random.nextInt(MEMBERS));
             try (var client = asked.connect()) {
                 var requests = new LargeRequests(client, random);
                 var kinds = new ArrayList<>(requests.kinds().keySet());
                 kinds.removeAll(TestSize.of(SIMPLE_FLOODS, List.<String>of()));
                 Collections.shuffle(kinds, random);
-                sendFromThreeClients(cluster, new ConcurrentLinkedQueue<>(kinds));
+                sendConcurrently(cluster, new ConcurrentLinkedQueue<>(kinds));
                 cluster.awaitEqualHashes();
                 assertAllAlive(cluster, "all other requests");
 
-                try (var watcher = cluster.follower().connect()) {
+                try (var watcher = oneFollower(cluster).orElse(asked).connect()) {
                     new LargeRequests(watcher, random).watchValues(0);
                     assertTrue(requests.deleteValues() > LargeRequests.VALUES * 1_400_000L);
                     assertAllAlive(cluster, "the delete");
                     // Killed at once, so that the members are likely to replay the delete.
-                    restarted.forEach(ServerProcess::kill9);
+                    cluster.members().forEach(ServerProcess::kill9);
                 }
             }
-            restarted.forEach(ServerProcess::relaunch);
-            restarted.forEach(ServerProcess::awaitReady);
+            cluster.members().forEach(ServerProcess::relaunch);
+            cluster.members().forEach(ServerProcess::awaitReady);
             try (var client = cluster.leader().connect()) {
                 long revision = Await.retry("a put", () -> client.put("after", "restart"))
                         .getHeader()
@@ -84,18 +89,23 @@ class LargeRequestsIT {
 
     /** The follower misses more than its heap, and must catch up. */
     private void fillWhileAFollowerIsDown(Members<ServerProcess> cluster) {
-        var lagging = cluster.follower();
-        lagging.kill9();
+        var lagging = oneFollower(cluster);
+        lagging.ifPresent(ServerProcess::kill9);
         try (var client = cluster.leader().connect()) {
             new LargeRequests(client, random).fillValues();
         }
-        lagging.restart();
+        lagging.ifPresent(ServerProcess::restart);
     }
 
-    private void sendFromThreeClients(Members<ServerProcess> cluster, Queue<String> kinds) {
+    private static Optional<ServerProcess> oneFollower(Members<ServerProcess> cluster) {
+        return cluster.followers().stream().findFirst();
+    }
+
+    private void sendConcurrently(Members<ServerProcess> cluster, Queue<String> kinds) {
         try (var threads = Executors.newCachedThreadPool()) {
-            cluster.members().stream()
-                    .map(member -> {
+            IntStream.range(0, CLIENTS)
+                    .mapToObj(i -> {
+                        var member = cluster.member(i % MEMBERS);
                         var own = new Random(random.nextLong());
                         return CompletableFuture.runAsync(() -> send(cluster, member, kinds, own), threads);
                     })

@@ -1,5 +1,6 @@
 package io.actd.multijvm.differential;
 
+import io.actd.testkit.TestSize;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -7,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** etcd and actd return the same responses. For a long run use {@code multi-jvm-tests/scripts/differential-test}. */
 class DifferentialIT {
-    private static final int STEPS = Integer.getInteger("differential.steps", 2_200);
+    private static final int STEPS = Integer.getInteger("differential.steps", TestSize.of(1_000, 2_200));
 
     @ParameterizedTest
     @ValueSource(longs = 1)

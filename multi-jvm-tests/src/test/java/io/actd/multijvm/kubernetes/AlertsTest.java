@@ -30,6 +30,11 @@ class AlertsTest {
     }
 
     @Test
+    void membersAreDownForMoreThanADay_alertsStillFire(@TempDir Path directory) throws IOException {
+        testRules(directory, Files.readString(RULES), "long-alerts-test.yaml");
+    }
+
+    @Test
     void prometheusRule_firesOnlyForItsRelease(@TempDir Path directory) throws IOException {
         var object = output(run(
                 "helm",

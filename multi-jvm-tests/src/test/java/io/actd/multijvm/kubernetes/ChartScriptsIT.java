@@ -13,7 +13,9 @@ import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.MemberFlags;
+import io.actd.testkit.TestSize;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,14 +30,18 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The scripts of the chart's Jobs, on processes that have the chart's flags for membership and authentication. */
 @Tag("slow")
 class ChartScriptsIT {
+    private static final int MEMBERS = TestSize.of(3, 5);
+    private static final int REMAINING_VOTERS = MEMBERS - 2;
+
     @RegisterExtension
     final Servers servers = new Servers();
 
+    private final String etcdctl = Etcd.binary("etcdctl");
     private Members<ServerProcess> cluster;
 
     @Test
-    void fiveNewMembers_requireAuthenticationAndLeaveTheVotesToTheFirstThree() throws IOException {
-        var configs = servers.configureCluster(ServerUnderTest.ACTD, 5);
+    void newMembers_requireAuthenticationAndTheLastTwoGiveUpTheirVotes() throws IOException {
+        var configs = servers.configureCluster(ServerUnderTest.ACTD, MEMBERS);
         var directory = servers.newDirectory();
         var flags = new ArrayList<>(MemberFlags.managed(
                 configs.stream().map(ServerConfig::name).toList(),
@@ -55,19 +61,23 @@ class ChartScriptsIT {
         setUpWithUsers(directory);
         assertTrue(run("sh " + CHART.resolve("scripts/require-finished.sh")).contains("not a standby"));
 
-        run("actdctl move-leader m5");
-        var removedPods = "REMOVED_PODS='m4 never-joined m5' ";
-        run(removedPods + "sh " + CHART.resolve("scripts/move-votes.sh") + " 3");
-        assertEquals("m1 m2 m3", run("actdctl member list | grep false$ | cut -d , -f 3 | sort | xargs"));
+        var names = configs.stream().map(ServerConfig::name).toList();
+        run("actdctl move-leader " + names.getLast());
+        var removedPods = "REMOVED_PODS='%s never-joined %s' ".formatted(names.get(REMAINING_VOTERS), names.getLast());
+        run(removedPods + "sh " + CHART.resolve("scripts/move-votes.sh") + " " + REMAINING_VOTERS);
+        assertEquals(
+                String.join(" ", names.subList(0, REMAINING_VOTERS)),
+                run(etcdctl + " member list | grep false$ | cut -d , -f 3 | sort | xargs"));
     }
 
     private void setUpWithUsers(Path directory) throws IOException {
         var password = Files.writeString(directory.resolve("backup-password"), "first");
-        var setup = " BACKUP_PASSWORD_FILE=" + password + " sh " + CHART.resolve("scripts/setup.sh") + " --voters=5";
+        var setup = " BACKUP_PASSWORD_FILE=" + password + " sh " + CHART.resolve("scripts/setup.sh") + " --voters="
+                + MEMBERS;
         var first = run("BACKUP_USER=backup MONITOR_USER=spiffe://example.org/prometheus" + setup);
         assertTrue(first.contains("Roles: actd:backup\n"), first);
         assertFalse(first.contains("Password updated"), first);
-        assertTrue(run("actdctl user get spiffe://example.org/prometheus").endsWith("Roles: actd:monitor"));
+        assertTrue(run(etcdctl + " user get spiffe://example.org/prometheus").endsWith("Roles: actd:monitor"));
 
         Files.writeString(password, "the second\n");
         assertTrue(run("BACKUP_USER=backup" + setup).contains("Password updated"));

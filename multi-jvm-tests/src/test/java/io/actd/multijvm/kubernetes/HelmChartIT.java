@@ -15,13 +15,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The chart with Helm 4.2 and kube-apiserver 1.34.3, which keeps its objects in etcd. {@link KubeletIT} runs the pods.
@@ -38,6 +44,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HelmChartIT {
     private static final String SOURCE = "--set=standby.endpoints={https://etcd:2379}";
 
+    private static final long SEED = Long.getLong("helm.seed", System.nanoTime());
+
     @RegisterExtension
     static final Servers servers = new Servers();
 
@@ -45,6 +53,7 @@ class HelmChartIT {
 
     @BeforeAll
     static void startKubernetes() throws IOException {
+        System.out.println("new seed for the samples of values: ./check HelmChartIT -Dhelm.seed=" + SEED);
         var store = servers.start(ServerUnderTest.ETCD);
         api = new KubeApiServer(servers.newDirectory(), store.config().clientUrl());
         api.create(Files.readString(RESOURCES.resolve("cluster.yaml")));
@@ -56,18 +65,22 @@ class HelmChartIT {
         if (api != null) api.close();
     }
 
+    static Stream<String[]> validValues() {
+        return sample(3, """
+                default | replicaCount=3
+                default | replicaCount=1,zones.enabled=false,networkPolicy.enabled=false,podDisruptionBudget.enabled=false
+                default | restore.from=/backup/snapshot.db,backup.persistence.existingClaim=old
+                secure  | tls.client.extraDnsNames={actd.example.com}
+                custom  | image.tag=latest
+                custom  | restore.from=s3://bucket/prefix,restore.extraArgs={--at=10:42}
+                platform | restore.from=/backup/actd,zones.enabled=false
+                secure  | standby.endpoints={https://a:2379,https://b:2379},standby.existingSecret=etcd,auth.existingSecret=root
+                access  | oidc.serviceAccounts=false,oidc.issuer=https://login.example.com,oidc.caConfigMap=ca,zones.source=pod
+                """);
+    }
+
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            default | replicaCount=3
-            default | replicaCount=1,zones.enabled=false,networkPolicy.enabled=false,podDisruptionBudget.enabled=false
-            default | restore.from=/backup/snapshot.db,backup.persistence.existingClaim=old
-            secure  | tls.client.extraDnsNames={actd.example.com}
-            custom  | image.tag=latest
-            custom  | restore.from=s3://bucket/prefix,restore.extraArgs={--at=10:42}
-            platform | restore.from=/backup/actd,zones.enabled=false
-            secure  | standby.endpoints={https://a:2379,https://b:2379},standby.existingSecret=etcd,auth.existingSecret=root
-            access  | oidc.serviceAccounts=false,oidc.issuer=https://login.example.com,oidc.caConfigMap=ca,zones.source=pod
-            """)
+    @MethodSource("validValues")
     void validValues_passLintAndStrictValidationAndRestrictedPodSecurity(String file, String settings) {
         var values = file.equals("default") ? IMAGE : values(file);
         output(run("helm", "lint", "--strict", CHART.toString(), IMAGE, values, "--set=" + settings));
@@ -83,48 +96,52 @@ class HelmChartIT {
                 "--warnings-as-errors"));
     }
 
+    static Stream<String[]> invalidValues() {
+        return sample(8, """
+                replicas=3                                           | replicas
+                membership.voters=4                                  | voters
+                backup.destination=/tmp/lost                         | destination
+                fullnameOverride=a.b                                 | DNS label
+                flags.voters=5                                       | flags.voters conflicts
+                flags.leader-zone=a                                  | use membership.leaderZone
+                flags.client-cert-auth=true                          | use tls.client
+                flags.discovery-srv=example.com                      | flags.discovery-srv conflicts
+                flags.quota-backend-byte=1                           | flags.quota-backend-byte is not a flag of actd
+                flags.logLevel=debug                                 | flags.logLevel is not a flag of actd
+                flags.backend=rocks                                  | must be one of auto, leveldb, rocksdb
+                flags.quota-backend-bytes=8Gi                        | must be a value of type int
+                flags.corrupt-check-time=30                          | must be a value of type duration
+                flags.pre-vote=yes                                   | must be a value of type bool
+                serviceAccount.create=false,zones.source=node        | set serviceAccount.name
+                monitoring.prometheusRule.enabled=true,monitoring.podMonitor.enabled=true,monitoring.prometheusRule.disabledAlerts={ActdSlow} | no alert ActdSlow
+                flags.force-new-cluster=true                         | replicaCount=1
+                service.type=LoadBalancer                            | anybody could read and write
+                auth.existingSecret=root                             | needs auth.enabled
+                tls.client.requireClientCertificates=true            | needs existingSecret
+                tls.peer.existingSecret=a,tls.peer.issuerRef.name=b  | either
+                monitoring.prometheusRule.enabled=true               | needs monitoring.podMonitor
+                standby.endpoints={etcd:2379}                        | endpoints
+                standby.existingSecret=etcd                          | need standby.endpoints
+                standby.endpoints={http://a:1},flags.standby-of=b    | flags.standby-of conflicts
+                standby.endpoints={http://a:1},auth.enabled=true     | set auth.existingSecret
+                standby.endpoints={https://a:1},standby.existingSecret=etcd | set tls.client.requireClientCertificates
+                backup.enabled=true,backup.user=backup               | backup.user needs auth.enabled
+                backup.enabled=true,backup.user=root,auth.enabled=true | must not be root
+                backup.enabled=true,backup.user=b,auth.enabled=true,auth.existingSecret=r,standby.endpoints={http://a:1} | cannot add one
+                backup.encryptTo={backup.pub}                        | encryptTo
+                monitoring.user=prometheus,auth.enabled=true         | logs in by certificate
+                standby.endpoints={http://a:1},standby.user=standby  | must be set together
+                tls.client.userFrom=uri                              | needs tls.client.requireClientCertificates
+                tls.peer.existingSecret=a,tls.peer.allowedUris={spiffe://a/b} | set tls.peer.uri
+                oidc.serviceAccounts=true                            | oidc needs auth.enabled
+                oidc.serviceAccounts=true,auth.enabled=true          | set oidc.audiences
+                oidc.rules[0].role=root                              | claims
+                oidc.issuer=https://a,oidc.audiences={a},auth.enabled=true,networkPolicy.egress.enabled=true | set networkPolicy.egress.issuer
+                """);
+    }
+
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            replicas=3                                           | replicas
-            membership.voters=4                                  | voters
-            backup.destination=/tmp/lost                         | destination
-            fullnameOverride=a.b                                 | DNS label
-            flags.voters=5                                       | flags.voters conflicts
-            flags.leader-zone=a                                  | use membership.leaderZone
-            flags.client-cert-auth=true                          | use tls.client
-            flags.discovery-srv=example.com                      | flags.discovery-srv conflicts
-            flags.quota-backend-byte=1                           | flags.quota-backend-byte is not a flag of actd
-            flags.logLevel=debug                                 | flags.logLevel is not a flag of actd
-            flags.backend=rocks                                  | must be one of auto, leveldb, rocksdb
-            flags.quota-backend-bytes=8Gi                        | must be a value of type int
-            flags.corrupt-check-time=30                          | must be a value of type duration
-            flags.pre-vote=yes                                   | must be a value of type bool
-            serviceAccount.create=false,zones.source=node        | set serviceAccount.name
-            monitoring.prometheusRule.enabled=true,monitoring.podMonitor.enabled=true,monitoring.prometheusRule.disabledAlerts={ActdSlow} | no alert ActdSlow
-            flags.force-new-cluster=true                         | replicaCount=1
-            service.type=LoadBalancer                            | anybody could read and write
-            auth.existingSecret=root                             | needs auth.enabled
-            tls.client.requireClientCertificates=true            | needs existingSecret
-            tls.peer.existingSecret=a,tls.peer.issuerRef.name=b  | either
-            monitoring.prometheusRule.enabled=true               | needs monitoring.podMonitor
-            standby.endpoints={etcd:2379}                        | endpoints
-            standby.existingSecret=etcd                          | need standby.endpoints
-            standby.endpoints={http://a:1},flags.standby-of=b    | flags.standby-of conflicts
-            standby.endpoints={http://a:1},auth.enabled=true     | set auth.existingSecret
-            standby.endpoints={https://a:1},standby.existingSecret=etcd | set tls.client.requireClientCertificates
-            backup.enabled=true,backup.user=backup               | backup.user needs auth.enabled
-            backup.enabled=true,backup.user=root,auth.enabled=true | must not be root
-            backup.enabled=true,backup.user=b,auth.enabled=true,auth.existingSecret=r,standby.endpoints={http://a:1} | cannot add one
-            backup.encryptTo={backup.pub}                        | encryptTo
-            monitoring.user=prometheus,auth.enabled=true         | logs in by certificate
-            standby.endpoints={http://a:1},standby.user=standby  | must be set together
-            tls.client.userFrom=uri                              | needs tls.client.requireClientCertificates
-            tls.peer.existingSecret=a,tls.peer.allowedUris={spiffe://a/b} | set tls.peer.uri
-            oidc.serviceAccounts=true                            | oidc needs auth.enabled
-            oidc.serviceAccounts=true,auth.enabled=true          | set oidc.audiences
-            oidc.rules[0].role=root                              | claims
-            oidc.issuer=https://a,oidc.audiences={a},auth.enabled=true,networkPolicy.egress.enabled=true | set networkPolicy.egress.issuer
-            """)
+    @MethodSource("invalidValues")
     void invalidValues_areRejected(String settings, String message) {
         assertFails(message, run("helm", "template", CHART.toString(), IMAGE, "--set=" + settings));
     }
@@ -406,6 +423,13 @@ class HelmChartIT {
         assertEquals("/readyz", backup.at("/readinessProbe/httpGet/path").asText());
         assertContains("--follow-restore", backup.path("args").toString());
         assertContains("--keep-retrying", backup.path("args").toString());
+    }
+
+    /** Returns the cells of so many random rows of a table, or of all rows at full size. */
+    private static Stream<String[]> sample(int count, String table) {
+        var rows = new ArrayList<>(table.lines().toList());
+        Collections.shuffle(rows, new Random(SEED));
+        return rows.stream().limit(TestSize.of(count, rows.size())).map(row -> row.split(" *\\| *", -1));
     }
 
     private static String variable(JsonNode pod, String name) {

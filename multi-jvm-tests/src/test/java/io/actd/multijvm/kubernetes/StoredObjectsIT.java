@@ -14,6 +14,7 @@ import io.actd.protocol.extension.DecodeRequest;
 import io.actd.protocol.extension.DecodedValue;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashMap;
@@ -33,6 +34,9 @@ class StoredObjectsIT {
     /** The API does not serve these. */
     private static final String INTERNAL = "/registry/(ranges|masterleases|peerserverleases)/.*";
 
+    /** The encodings of custom resources, each of which takes a start of kube-apiserver. */
+    private static final List<String> ENCODINGS = TestSize.of(List.of("cbor"), List.of("json", "cbor"));
+
     @RegisterExtension
     final Servers servers = new Servers();
 
@@ -48,35 +52,39 @@ class StoredObjectsIT {
                 kind: EncryptionConfiguration
                 resources: [{resources: [podtemplates], providers: [{aescbc: {keys: [{name: first, secret: AAAAAAAAAAAAAAAAAAAAAA==}]}}]}]
                 """);
-        try (var api = new KubeApiServer(servers.newDirectory(), url, encryption)) {
-            api.create(Files.readString(Tools.RESOURCES.resolve("objects.yaml")));
-            createWidget(api, "json");
-        }
-        try (var api = new KubeApiServer(
-                        servers.newDirectory(), url, encryption, "--feature-gates=CBORServingAndStorage=true");
-                var connected = EtcdClient.connect(member.endpoint(), Tools.TIMEOUT)) {
+        try (var connected = EtcdClient.connect(member.endpoint(), Tools.TIMEOUT)) {
             client = connected;
-            createWidget(api, "cbor");
-            assertEquals(
-                    '{',
-                    get("/registry/example.invalid/widgets/json").getValue().byteAt(0));
-            assertTrue(
-                    get("/registry/example.invalid/widgets/cbor").getValue().startsWith(ByteString.fromHex("d9d9f7")));
-            assertEquals(
-                    "The object is encrypted with provider aescbc v1 and key first.",
-                    decode(get(ENCRYPTED), false).getProblem());
-            compareAll(api);
-            Map.of(
-                            "deployments/default/web",
-                            "deployment/web",
-                            "configmaps/default/texts",
-                            "configmap/texts",
-                            "example.invalid/widgets/cbor",
-                            "widget/cbor")
-                    .forEach((key, name) -> assertEquals(
-                            api.kubectl("get", name, "--output=yaml"),
-                            decode(get("/registry/" + key), false).getYaml().toStringUtf8()));
+            for (var encoding : ENCODINGS) {
+                boolean isCbor = encoding.equals("cbor");
+                var gate = "--feature-gates=CBORServingAndStorage=" + isCbor;
+                try (var api = new KubeApiServer(servers.newDirectory(), url, encryption, gate)) {
+                    if (encoding.equals(ENCODINGS.getFirst())) {
+                        api.create(Files.readString(Tools.RESOURCES.resolve("objects.yaml")));
+                    }
+                    createWidget(api, encoding);
+                    var widget = get("/registry/example.invalid/widgets/" + encoding);
+                    assertTrue(widget.getValue().startsWith(ByteString.fromHex(isCbor ? "d9d9f7" : "7b")));
+                    if (encoding.equals(ENCODINGS.getLast())) assertAllAreDecoded(api);
+                }
+            }
         }
+    }
+
+    private void assertAllAreDecoded(KubeApiServer api) {
+        assertEquals(
+                "The object is encrypted with provider aescbc v1 and key first.",
+                decode(get(ENCRYPTED), false).getProblem());
+        compareAll(api);
+        Map.of(
+                        "deployments/default/web",
+                        "deployment/web",
+                        "configmaps/default/texts",
+                        "configmap/texts",
+                        "example.invalid/widgets/cbor",
+                        "widget/cbor")
+                .forEach((key, name) -> assertEquals(
+                        api.kubectl("get", name, "--output=yaml"),
+                        decode(get("/registry/" + key), false).getYaml().toStringUtf8()));
     }
 
     private static void createWidget(KubeApiServer api, String name) {
