@@ -2,6 +2,7 @@ package io.actd.junit5;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.Keys;
@@ -53,6 +54,13 @@ class EmptyStoreIT {
         Second(ActdCluster cluster) {
             assertEquals(1, cluster.members().size());
         }
+
+        @Test
+        void onlyMemberPaused_isStillTheLeader(ActdCluster cluster) {
+            var member = cluster.leader();
+            member.pause();
+            assertSame(member, cluster.leader());
+        }
     }
 
     @Order(1)
@@ -102,7 +110,7 @@ class EmptyStoreIT {
                         ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, ClassOrderer.OrderAnnotation.class.getName())
                 .build();
         LauncherFactory.create().execute(request, summary);
-        assertEquals(3, summary.getSummary().getTestsSucceededCount(), () -> summary.getSummary()
+        assertEquals(4, summary.getSummary().getTestsSucceededCount(), () -> summary.getSummary()
                 .getFailures()
                 .toString());
         assertEquals(earlyCluster, usedClusters.getFirst());

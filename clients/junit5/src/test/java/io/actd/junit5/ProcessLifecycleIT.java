@@ -1,17 +1,17 @@
 package io.actd.junit5;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.client.Op;
-import io.actd.client.Store;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,30 +20,33 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the start, the clock and the end of a single process. */
-@ActdTest(processes = true)
+/** Tests the start and the end of a single process. */
 @Tag("slow")
 class ProcessLifecycleIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("actd.timeout", 180));
 
-    @Test
-    void clockAdvanced_leaseExpires(ActdCluster cluster, Store store) {
-        try (var session = store.session(Duration.ofHours(1))) {
-            store.put(Op.put("hour", "x").withSession(session));
-            cluster.advanceClock(Duration.ofHours(2));
-            Polling.await("the lease expires", TIMEOUT, () -> Optional.of("hour")
-                    .filter(key -> store.get(key).isEmpty()));
-        }
+    /** Starts a program that only claims to serve clients. Signals and the watchdog treat every program alike. */
+    private static Server startImitation(Path dir) throws IOException {
+        var program = Files.writeString(dir.resolve("imitation"), """
+                #!/bin/sh
+                echo serving client traffic
+                exec sleep 3600
+                """);
+        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+        return new EtcdProcess(
+                program.toString(), Map.of("name", "m1", "data-dir", dir.resolve("m1").toString()));
     }
 
     @Test
-    void paused_keepsItsStateAndRefusesToAdvanceTheClock(ActdCluster cluster) {
-        var state = cluster.administrativeState();
-        assertNotEquals("", state);
-        cluster.leader().pause();
-        assertEquals(state, cluster.administrativeState());
-        var failure = assertThrows(IllegalStateException.class, () -> cluster.advanceClock(Duration.ofHours(1)));
-        assertTrue(failure.toString().contains("paused"), failure::toString);
+    void pausedAndKilled_hasExited(@TempDir Path dir) throws IOException {
+        var server = startImitation(dir);
+        try {
+            server.setPaused(true);
+            server.kill();
+            assertFalse(server.process().orElseThrow().isAlive());
+        } finally {
+            server.close();
+        }
     }
 
     @Test
@@ -62,6 +65,7 @@ class ProcessLifecycleIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-Djava.io.tmpdir=" + dir,
+                "-Dactd.fullSize=" + TestSize.of(false, true),
                 "-cp",
                 System.getProperty("java.class.path"),
                 ProcessLifecycleIT.class.getName());
@@ -92,9 +96,17 @@ class ProcessLifecycleIT {
         }
     }
 
+    @ActdTest(processes = true)
+    private static final class OneProcess {}
+
     public static void main(String[] args) throws IOException {
-        var cluster = new ClusterFactory().start(ProcessLifecycleIT.class.getAnnotation(ActdTest.class));
-        cluster.leader().pause();
+        boolean realMember = TestSize.of(false, true);
+        if (realMember) {
+            var cluster = new ClusterFactory().start(OneProcess.class.getAnnotation(ActdTest.class));
+            cluster.leader().pause();
+        } else {
+            startImitation(Path.of(System.getProperty("java.io.tmpdir"))).setPaused(true);
+        }
         System.out.println("the member is paused");
         System.in.readAllBytes();
     }

@@ -2,6 +2,7 @@ package io.actd.junit5;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,14 +11,17 @@ import io.actd.client.Op;
 import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
+import io.actd.testkit.Polling;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the faults of members that are separate processes. */
+/** Tests the faults and the clocks of members that are separate processes. */
 @ActdTest(members = 3, processes = true)
 @Tag("slow")
 class ProcessesIT {
@@ -38,9 +42,27 @@ class ProcessesIT {
     }
 
     @Test
+    void clockAdvanced_leaseExpires(ActdCluster cluster) {
+        try (var store = patientClient(cluster.endpoints());
+                var session = store.session(Duration.ofHours(1))) {
+            store.put(Op.put("hour", "x").withSession(session));
+            // A new leader would give the lease its whole time again.
+            Polling.await("the lease expires", Duration.ofMinutes(3), Duration.ofSeconds(1), () -> {
+                cluster.advanceClock(Duration.ofHours(2));
+                return Optional.of("hour").filter(key -> store.get(key).isEmpty());
+            });
+        }
+    }
+
+    @Test
     void leaderPaused_isStoppedAndCatchesUpAfterResume(ActdCluster cluster) throws IOException {
         var member = cluster.leader();
+        var state = member.administrativeState().text();
+        assertNotEquals("", state);
         member.pause();
+        assertEquals(state, member.administrativeState().text());
+        var failure = assertThrows(IllegalStateException.class, () -> member.advanceClock(Duration.ofHours(1)));
+        assertTrue(failure.toString().contains("paused"), failure::toString);
         var status = Files.readString(
                 Path.of("/proc/" + member.process().orElseThrow().pid() + "/status"));
         assertTrue(status.contains("T (stopped)"), status);
@@ -65,20 +87,23 @@ class ProcessesIT {
     @Test
     void everyMemberFaulted_healsWithItsData(ActdCluster cluster) {
         writeAtLeader(cluster, "order", "open");
-        var killed = cluster.members().get(0);
-        var process = killed.process().orElseThrow();
-        killed.pause();
-        killed.kill();
-        assertFalse(process.isAlive());
-
-        var crashed = cluster.members().get(1).process().orElseThrow();
+        var crashed = cluster.members().get(0).process().orElseThrow();
         crashed.destroyForcibly();
         crashed.onExit().join();
 
-        var paused = cluster.members().get(2);
+        var paused = cluster.members().get(1);
         paused.partition();
         paused.pause();
         paused.partition();
+
+        var third = cluster.members().get(2);
+        third.pause();
+        // Healing a crashed member includes the restart, and ProcessLifecycleIT kills a paused process.
+        if (TestSize.of(false, true)) {
+            var process = third.process().orElseThrow();
+            third.kill();
+            assertFalse(process.isAlive());
+        }
 
         cluster.heal();
         for (var member : cluster.members()) assertEquals("open", read(member, "order"));

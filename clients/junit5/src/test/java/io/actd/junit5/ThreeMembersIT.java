@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the faults that a test can inject. */
+/** Tests the faults that a test can inject, and their end after each test. */
 @ActdTest(members = 3)
 class ThreeMembersIT {
     private static Store clientOf(ActdMember member) {
@@ -59,6 +59,9 @@ class ThreeMembersIT {
             assertEquals("1", store.get("d").orElseThrow().asString());
         }
     }
+
+    @Nested
+    class Healing extends HealingTestBase {}
 
     /** A busy host may need more than a second for the first connection. */
     private static String await(Store store, String key) {

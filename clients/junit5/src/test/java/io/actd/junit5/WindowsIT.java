@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
@@ -75,7 +77,9 @@ class WindowsIT {
                 DiscoverySelectors.selectMethod(
                         ThreeMembersIT.class, "leaderKilled_dataSurvives", ActdCluster.class, Store.class),
                 DiscoverySelectors.selectClass(ThreeMembersIT.class));
-        var request = LauncherDiscoveryRequestBuilder.request().selectors(tests);
+        PostDiscoveryFilter onlyFaults = test ->
+                FilterResult.includedIf(!test.getUniqueId().toString().contains("[nested-class:Healing]"));
+        var request = LauncherDiscoveryRequestBuilder.request().selectors(tests).filters(onlyFaults);
         LauncherFactory.create().execute(request.build(), listener);
         var summary = listener.getSummary();
         summary.printFailuresTo(new PrintWriter(System.out, true));

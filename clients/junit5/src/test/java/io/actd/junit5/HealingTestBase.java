@@ -20,11 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Each test leaves the cluster broken, and the next one needs every member. */
-@ActdTest(members = 3)
+/** Each test leaves a cluster of three members broken, and the next one needs every member. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
-class HealingIT {
+abstract class HealingTestBase {
     @BeforeEach
     void writeThroughEveryMember(ActdCluster cluster, Store store) {
         for (var member : cluster.members()) {
