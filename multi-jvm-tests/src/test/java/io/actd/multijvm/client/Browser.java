@@ -1,10 +1,12 @@
 package io.actd.multijvm.client;
 
+import io.actd.testkit.Polling;
 import io.actd.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,21 @@ public final class Browser implements AutoCloseable {
             return element;
             """;
 
+    /** These start processes for the browser's own controls, as a reserve, or for pages that it has left. */
+    private static final List<String> UNUSED_FEATURES = List.of(
+            "BackForwardCache",
+            "InitialWebUI",
+            "PreloadTopChromeWebUI",
+            "RenderDocument",
+            "SpareRendererForSitePerProcess",
+            "WebUIOmniboxAimPopup",
+            "WebUIOmniboxFullPopup",
+            "WebUIOmniboxPopup",
+            "WebUIReloadButton");
+
+    /** Each attempt occupies the driver, the browser and the page, which then has less time for the awaited change. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
     private final ChromeDriver driver;
 
     /** @param downloads the directory for downloaded files */
@@ -54,6 +71,8 @@ public final class Browser implements AutoCloseable {
                 .setBinary(Programs.require("chromium").toFile())
                 .addArguments("--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage")
                 .addArguments("--window-size=1400,900", "--no-proxy-server", "--ignore-certificate-errors")
+                .addArguments("--disable-features=" + String.join(",", UNUSED_FEATURES))
+                .addArguments("--disable-site-isolation-trials", "--disable-smooth-scrolling")
                 .setExperimentalOption("prefs", Map.of("download.default_directory", downloads.toString()));
         options.setUnhandledPromptBehaviour(UnexpectedAlertBehaviour.IGNORE);
         var service = new ChromeDriverService.Builder()
@@ -187,11 +206,11 @@ public final class Browser implements AutoCloseable {
 
     private void await(String what, BooleanSupplier step) {
         try {
-            Await.until(what, () -> {
+            Polling.await(what, Await.TIMEOUT, POLL_INTERVAL, () -> {
                 try {
-                    return step.getAsBoolean();
+                    return step.getAsBoolean() ? Optional.of(true) : Optional.empty();
                 } catch (NoSuchElementException | StaleElementReferenceException | ElementNotInteractableException e) {
-                    return false;
+                    return Optional.empty();
                 }
             });
         } catch (AssertionError e) {
