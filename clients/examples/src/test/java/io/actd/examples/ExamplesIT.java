@@ -1,112 +1,90 @@
 package io.actd.examples;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import io.actd.testkit.Polling;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs each example as a process, as a user would. */
+/** Calls the main method of each example. {@link ConsumerIT} checks that a JVM which has used the client exits. */
 @ActdTest
 @Tag("slow")
 class ExamplesIT {
-    private final List<ExampleProcess> processes = new ArrayList<>();
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** A running example with its output. */
-    private static final class ExampleProcess {
-        final Process process;
-        final List<String> lines = new CopyOnWriteArrayList<>();
-        private final Thread reader;
+    private final PrintStream standardOutput = System.out;
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
 
-        ExampleProcess(Class<?> example, String... arguments) throws IOException {
-            var command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UseSerialGC",
-                    "-Xmx256m",
-                    "-cp",
-                    System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                    example.getName()));
-            command.addAll(List.of(arguments));
-            process = new ProcessBuilder(command).redirectErrorStream(true).start();
-            reader = Thread.ofVirtual().start(this::read);
-        }
-
-        private void read() {
-            try (var out =
-                    new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-                out.lines().forEach(lines::add);
-            } catch (IOException | UncheckedIOException e) {
-                // killed
-            }
-        }
-
-        boolean hasPrinted(String text) {
-            return lines.stream().anyMatch(line -> line.contains(text));
-        }
-
-        void await(String text) {
-            while (!hasPrinted(text)) {
-                assertTrue(process.isAlive() || reader.isAlive() || hasPrinted(text), lines::toString);
-                LockSupport.parkNanos(10_000_000);
-            }
-        }
-
-        void awaitExit() throws InterruptedException {
-            assertEquals(0, process.waitFor(), lines::toString);
-            reader.join();
-        }
+    private interface Example {
+        void main(String[] arguments) throws Exception;
     }
 
-    private ExampleProcess run(Class<?> example, String... arguments) throws IOException {
-        var process = new ExampleProcess(example, arguments);
-        processes.add(process);
-        return process;
+    @BeforeEach
+    void captureOutput() {
+        System.setOut(new PrintStream(output, true, UTF_8));
     }
 
     @AfterEach
-    void killAll() throws InterruptedException {
-        for (var process : processes) process.process.destroyForcibly().waitFor();
+    void stopExamples() {
+        threads.shutdownNow();
+        System.setOut(standardOutput);
+    }
+
+    private Future<?> start(Example example, String... arguments) {
+        return threads.submit(() -> {
+            example.main(arguments);
+            return null;
+        });
+    }
+
+    private Optional<String> outputWith(String text) {
+        return Optional.of(output.toString(UTF_8)).filter(all -> all.contains(text));
+    }
+
+    private void assertPrinted(String text) {
+        assertTrue(outputWith(text).isPresent(), () -> output.toString(UTF_8));
     }
 
     @Test
     void liveSettings_printsEachNewValue(ActdCluster cluster, Store store) throws Exception {
-        var process = run(LiveSettings.class, cluster.endpoints());
-        process.await("the limit is 10");
-        store.put("config/shop/limit", "50");
-        process.await("the limit is 50");
+        var example = start(LiveSettings::main, cluster.endpoints());
+        Polling.await("the default limit", TIMEOUT, () -> outputWith("the limit is 10"));
+        // The example prints the first value before it adds its listener, which may thus miss a put.
+        Polling.await("the new limit", TIMEOUT, () -> {
+            store.put("config/shop/limit", "50");
+            return outputWith("the limit is 50");
+        });
         store.put("config/shop/limit", "0");
-        process.awaitExit();
+        example.get();
     }
 
     @Test
     void findServices_printsRegisteredAddress(ActdCluster cluster) throws Exception {
-        var process = run(FindServices.class, cluster.endpoints(), "10.0.0.7:8080");
-        process.awaitExit();
-        assertTrue(process.hasPrinted("billing is at [10.0.0.7:8080]"), process.lines::toString);
+        start(FindServices::main, cluster.endpoints(), "10.0.0.7:8080").get();
+        assertPrinted("billing is at [10.0.0.7:8080]");
     }
 
     @Test
     void electLeader_eachInstanceLeadsInTurn(ActdCluster cluster) throws Exception {
-        for (var process : List.of(
-                run(ElectLeader.class, cluster.endpoints(), "one"),
-                run(ElectLeader.class, cluster.endpoints(), "two"))) {
-            process.awaitExit();
-            assertTrue(process.hasPrinted("wrote the report"), process.lines::toString);
-        }
+        var one = start(ElectLeader::main, cluster.endpoints(), "one");
+        var two = start(ElectLeader::main, cluster.endpoints(), "two");
+        for (var instance : List.of(one, two)) instance.get();
+        assertPrinted("one wrote the report");
+        assertPrinted("two wrote the report");
     }
 }
