@@ -46,10 +46,16 @@ class ConsumerIT {
     private static final List<String> EMBEDDING_GUIDE = List.of("docs/how-to/embed-the-store-in-pekko.md");
 
     /** With the name that macOS has for this architecture, a member uses RocksDB. */
-    private static final String OTHER_PLATFORM =
-            "-Dos.arch=" + System.getProperty("os.arch").replace("amd64", "x86_64");
+    private static final String OTHER_ARCHITECTURE = System.getProperty("os.arch").replace("amd64", "x86_64");
+
+    /** Otherwise the example is only compiled. {@code ProcessesIT} injects the same faults into three processes. */
+    private static final boolean RUNS_PROCESSES = TestSize.of(false, true);
+
+    /** Otherwise they are only resolved. The project {@code application} also uses RocksDB and tracing. */
+    private static final boolean RUNS_REMEDIES = TestSize.of(false, true);
 
     private static final String MAIN = "/src/main/java/Main.java";
+    private static final String LOGGER = dependency("org.slf4j", "slf4j-simple", "2.0.17");
 
     private static MavenProjects projects;
     private static String mavenOutput;
@@ -75,24 +81,18 @@ class ConsumerIT {
         // Without the BOM, this library would give the application mixed versions.
         projects.create("library", newerPekko);
         projects.write("library/src/main/java/Library.java", "class Library {}");
-        projects.create(
-                "application",
-                dependency("example", "library", "1")
-                        + node
-                        + dependency("org.apache.pekko", "pekko-management-cluster-http_2.13", "1.1.1")
-                        + dependency("org.slf4j", "slf4j-simple", "2.0.17"));
-        var bom = take(xml, "pekko-bom");
-        projects.addToPom("application", bom);
-        projects.write("application" + MAIN, template("Embedded", embedded));
-        projects.write("application/src/main/resources/application.conf", "pekko.actor.provider = ${not.resolvable}");
-
-        createBesidePekkoModules(node, bom);
+        createApplication(dependency("example", "library", "1") + node, take(xml, "pekko-bom"), embedded);
 
         var junit5 = take(xml, "actd-junit5");
         projects.create("junit5", junit5);
         var faults = take(blocks(List.of("docs/how-to/test-with-faults.md"), "java"), "@ActdTest");
-        projects.write("junit5/src/test/java/FaultsTest.java", TestSize.of(withOneProcess(faults), faults));
-        projects.create("orders", junit5 + newerPekko);
+        projects.write("junit5/src/test/java/FaultsTest.java", faults);
+        projects.setProperty("junit5", "skipTests", String.valueOf(!RUNS_PROCESSES));
+
+        // On this platform, the members need a library of RocksDB that actd-junit5 lacks.
+        var rocksDb = dependency("org.rocksdb", "rocksdbjni", System.getProperty("rocksdb.version"));
+        projects.create("orders", junit5 + newerPekko + rocksDb);
+        projects.addTestOption("orders", "-Dos.arch=" + OTHER_ARCHITECTURE);
         projects.write("orders/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
         projects.write("orders/src/test/java/PekkoTest.java", """
                 @io.actd.junit5.ActdTest
@@ -127,16 +127,10 @@ class ConsumerIT {
         mavenOutput = projects.build();
     }
 
-    /** The faults are then only compiled. {@code ProcessesIT} injects them into three processes. */
-    private static String withOneProcess(String test) {
-        return test.replace("members = 3", "members = 1").replace("cluster.leader()", "if (false) cluster.leader()");
-    }
-
     private static void createOwnStores(Path dir, String nettyBom) throws Exception {
         var xml = blocks(EMBEDDING_GUIDE, "xml");
         var embedded = take(xml, "actd-pekko-embedded");
-        var logger = dependency("org.slf4j", "slf4j-simple", "2.0.17");
-        createOwnStore(dir, "own-store", embedded + logger, "");
+        createOwnStore(dir, "own-store", embedded, "printRefusalOn(\"" + OTHER_ARCHITECTURE + "\");");
 
         var application = dependency("org.apache.pekko", "pekko-cluster-sharding-typed_2.13", "1.7.0")
                 + dependency("org.apache.pekko", "pekko-persistence-typed_2.13", "1.7.0")
@@ -145,14 +139,8 @@ class ConsumerIT {
         projects.create("with-store", application + embedded);
 
         // Maven takes some modules of Netty from this library, and the others from actd.
-        var besideAws = embedded + logger + dependency("software.amazon.awssdk", "s3", "2.59.7");
-        createOwnStore(dir, "old-netty", besideAws, """
-                try {
-                    io.actd.node.Actd.start(java.util.Map.of());
-                } catch (io.actd.node.server.StartupException e) {
-                    System.out.println("Actd.start: " + e.getMessage());
-                }
-                """);
+        var besideAws = embedded + LOGGER + dependency("software.amazon.awssdk", "s3", "2.59.7");
+        createOwnStore(dir, "old-netty", besideAws, "printRefusal();");
         createOwnStore(dir, "remedies", besideAws + take(xml, "rocksdbjni") + take(xml, "grpc-netty-shaded"), "");
         projects.addToPom("remedies", nettyBom);
     }
@@ -169,7 +157,7 @@ class ConsumerIT {
     }
 
     /** Of two versions at the same depth, Maven takes that of the first dependency, which is actd. */
-    private static void createBesidePekkoModules(String actd, String bom) throws IOException {
+    private static void createApplication(String actd, String bom, String example) throws IOException {
         // Only the client of Pekko gRPC and gRPC-Web use these.
         var exclusions = """
             <exclusions>
@@ -182,21 +170,17 @@ class ConsumerIT {
                 + dependency("org.apache.pekko", "pekko-http-jackson_2.13", "1.3.0")
                 + dependency("org.apache.pekko", "pekko-http-spray-json_2.13", "1.3.0")
                 + dependency("org.apache.pekko", "pekko-management_2.13", "1.1.1")
+                + dependency("org.apache.pekko", "pekko-management-cluster-http_2.13", "1.1.1")
                 + dependency("org.apache.pekko", "pekko-grpc-runtime_2.13", "1.1.1")
                         .replace("</dependency>", exclusions);
-        projects.create("modules", actd + modules);
-        projects.addToPom("modules", bom);
-        projects.write("modules" + MAIN, template("Embedded", "Modules.use(flags(\"data-dir\", \"target/actd\"));"));
-        projects.write("modules/src/main/java/Modules.java", template("Modules", ""));
-    }
-
-    /** This project has no provider for SLF4J. */
-    @Test
-    void besideTheUsualPekkoModules_allWork() throws Exception {
-        var output = projects.runMain("modules", "-Dport=" + Ports.free(), "-Dmanagement.port=" + Ports.free());
-        for (var line : List.of("jackson: {\"item\":\"tea\"}", "management: 200", "grpc: revision 2")) {
-            assertTrue(output.contains(line), output);
-        }
+        projects.create("application", actd + modules + LOGGER);
+        projects.addToPom("application", bom);
+        var withAllFeatures = example.replace("flags(", "flagsWithOptionalFeatures(");
+        projects.write(
+                "application" + MAIN,
+                template("Embedded", withAllFeatures + "Modules.use(flags(\"data-dir\", \"target/plain\"));"));
+        projects.write("application/src/main/java/Modules.java", template("Modules", ""));
+        projects.write("application/src/main/resources/application.conf", "pekko.actor.provider = ${not.resolvable}");
     }
 
     @AfterAll
@@ -218,11 +202,16 @@ class ConsumerIT {
     }
 
     @Test
-    void embeddedInApplication_usesItsLoggerAndIgnoresItsPekkoConfig() throws Exception {
+    void embeddedBesideTheUsualPekkoModules_allWorkAndItUsesTheLoggerButNotThePekkoConfig() throws Exception {
+        var ports = Ports.free(3);
         // The verifier loads classes that the code only mentions, such as those of Logback.
-        var output = projects.runMain("application", "-Dport=" + Ports.free(), "-Doptional.features=true");
+        var output = projects.runMain(
+                "application", "-Dport=" + ports[0], "-Dmanagement.port=" + ports[1], "-Dtracing.port=" + ports[2]);
         assertTrue(output.contains("serving at [https://127.0.0.1:"), output);
         assertTrue(output.contains("ready to serve client requests"), output);
+        for (var line : List.of("jackson: {\"item\":\"tea\"}", "management: 200", "grpc: revision 2")) {
+            assertTrue(output.contains(line), output);
+        }
     }
 
     @Test
@@ -241,13 +230,15 @@ class ConsumerIT {
     }
 
     @Test
-    void junit5ExampleBesideAnotherPekkoVersion_passes() {
+    void junit5ExampleWithRocksDbBesideAnotherPekkoVersion_passes() {
         assertTrue(mavenOutput.contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0"), mavenOutput);
     }
 
     @Test
     void processesOfTheGuide_needOneDependency() {
-        assertTrue(
+        assertTrue(projects.hasBuilt("junit5", "test-classes/FaultsTest.class"), mavenOutput);
+        assertEquals(
+                RUNS_PROCESSES,
                 mavenOutput.lines().anyMatch(line -> line.matches(".*Tests run: .*Skipped: 0.*FaultsTest.*")),
                 mavenOutput);
     }
@@ -264,11 +255,13 @@ class ConsumerIT {
         assertTrue(output.contains("order/1 is open"), output);
     }
 
+    /** This project has no provider for SLF4J. */
     @Test
     @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
-    void embeddedStoreOfTheGuide_needsOneDependency() throws Exception {
+    void embeddedStoreOfTheGuide_needsOneDependencyAndNamesTheSecondForOtherPlatforms() throws Exception {
         var ports = Ports.free(3);
         var output = projects.runMain("own-store", ownStoreOptions(ports));
+        assertHasRemedy(output, EMBEDDING_GUIDE, "rocksdbjni");
         assertTrue(output.contains("shop-0 serves [https://127.0.0.1:" + ports[1] + "]"), output);
     }
 
@@ -276,12 +269,6 @@ class ConsumerIT {
     void embeddedStoreDependency_addsAtMost68Megabytes() throws IOException {
         long bytes = projects.jarBytes("with-store") - projects.jarBytes("without-store");
         assertTrue(bytes <= 68_000_000, bytes + " bytes in " + projects.jars("with-store"));
-    }
-
-    @Test
-    void embeddedStoreOnAnotherPlatform_failsWithTheRemedyAndExits() throws Exception {
-        var output = projects.runFailingMain("own-store", ownStoreOptions(Ports.free(3), OTHER_PLATFORM));
-        assertHasRemedy(output, EMBEDDING_GUIDE, "rocksdbjni");
     }
 
     @Test
@@ -296,11 +283,24 @@ class ConsumerIT {
     }
 
     @Test
-    void embeddedStoreWithAllRemedies_serves(@TempDir Path data) throws Exception {
-        var ports = Ports.free(3);
-        var dataDir = "-Dactd.embedded.data-dir=" + data;
-        var tracing = "-Dactd.embedded.flags.enable-distributed-tracing=true";
-        var output = projects.runMain("remedies", ownStoreOptions(ports, dataDir, tracing, OTHER_PLATFORM));
+    void embeddedStoreWithAllRemedies_getsTheLibrariesThatItNeeds(@TempDir Path data) throws Exception {
+        var jars = String.join(" ", projects.jars("remedies"));
+        for (var library : List.of("rocksdbjni-", "grpc-netty-shaded-", "netty-codec-http2-4.2.")) {
+            assertTrue(jars.contains(library), jars);
+        }
+        assertFalse(Pattern.compile("netty-\\S*-4\\.1\\.").matcher(jars).find(), jars);
+        if (RUNS_REMEDIES) assertServesWithRocksDbAndTracing(data);
+    }
+
+    private static void assertServesWithRocksDbAndTracing(Path data) throws Exception {
+        var ports = Ports.free(4);
+        var options = ownStoreOptions(
+                ports,
+                "-Dactd.embedded.data-dir=" + data,
+                "-Dactd.embedded.flags.enable-distributed-tracing=true",
+                "-Dactd.embedded.flags.distributed-tracing-address=127.0.0.1:" + ports[3],
+                "-Dos.arch=" + OTHER_ARCHITECTURE);
+        var output = projects.runMain("remedies", options);
         assertTrue(output.contains("shop-0 serves [https://127.0.0.1:" + ports[1] + "]"), output);
     }
 

@@ -20,7 +20,13 @@ import java.util.stream.Stream;
  */
 final class MavenProjects {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    static final String JVM_OPTIONS = System.getProperty("consumer.jvm.options");
+
+    /** For JVMs that mostly load classes. By default, their growing metaspace would cause several full collections. */
+    static final String JVM_OPTIONS = System.getProperty("consumer.jvm.options") + " -XX:MetaspaceSize=256m -Xmn32m";
+
+    /** For Maven, Gradle and Scala's compiler. They run no code of actd, so their classes need not be verified. */
+    static final String TOOL_OPTIONS = JVM_OPTIONS + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
     private static final String VERSION = System.getProperty("actd.version");
     private static final String JAVA_HOME = System.getProperty("java.home");
 
@@ -38,23 +44,33 @@ final class MavenProjects {
                 <properties>
                   <maven.compiler.release>17</maven.compiler.release>
                   <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+                  <argLine>%s</argLine>
                 </properties>
                 <dependencies>%s</dependencies>
                 <build><plugins>%s</plugins></build>
                 """.formatted(
-                dependencies, plugin("resources") + plugin("compiler") + plugin("surefire") + plugin("dependency"))));
+                JVM_OPTIONS,
+                dependencies,
+                plugin("resources") + plugin("compiler") + plugin("surefire") + plugin("dependency"))));
     }
 
     void setProperty(String name, String property, String value) throws IOException {
-        var pom = dir.resolve(name).resolve("pom.xml");
-        var element = "<" + property + ">" + value + "</" + property + ">";
-        Files.writeString(pom, Files.readString(pom).replace("<properties>", "<properties>" + element));
+        insertBefore("</properties>", name, "<" + property + ">" + value + "</" + property + ">");
+    }
+
+    /** @param option of the JVM that runs the project's tests */
+    void addTestOption(String name, String option) throws IOException {
+        insertBefore("</argLine>", name, " " + option);
     }
 
     /** @param element a child of {@code <project>}, such as {@code <dependencyManagement>} */
     void addToPom(String name, String element) throws IOException {
+        insertBefore("</project>", name, element);
+    }
+
+    private void insertBefore(String endTag, String name, String text) throws IOException {
         var pom = dir.resolve(name).resolve("pom.xml");
-        Files.writeString(pom, Files.readString(pom).replace("</project>", element + "</project>"));
+        Files.writeString(pom, Files.readString(pom).replace(endTag, text + endTag));
     }
 
     private static String pom(String name, String content) {
@@ -100,7 +116,6 @@ final class MavenProjects {
                 Path.of(System.getProperty("consumer.maven.home"), "bin", "mvn").toString(),
                 "--batch-mode",
                 "-Dmaven.repo.local=" + repository(),
-                "-DargLine=" + JVM_OPTIONS,
                 "-Dmdep.outputFile=target/classpath",
                 "test",
                 "dependency:build-classpath"));
@@ -181,6 +196,10 @@ final class MavenProjects {
                 .sum();
     }
 
+    boolean hasBuilt(String name, String file) {
+        return Files.exists(dir.resolve(name).resolve("target").resolve(file));
+    }
+
     private String classPath(String name) throws IOException {
         return Files.readString(dir.resolve(name).resolve("target/classpath"));
     }
@@ -202,7 +221,7 @@ final class MavenProjects {
     void compileScala(Path jdk, String name, String source) throws IOException, InterruptedException {
         write(name + "/Main.scala", source);
         Files.createDirectories(dir.resolve(name).resolve("target/classes"));
-        var command = javaCommand(jdk, name);
+        var command = javaCommand(jdk, name, TOOL_OPTIONS.split(" +"));
         command.addAll(List.of("scala.tools.nsc.Main", "-usejavacp", "-d", "target/classes", "Main.scala"));
         run(dir.resolve(name), command);
     }
@@ -239,7 +258,9 @@ final class MavenProjects {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().put("JAVA_HOME", JAVA_HOME);
-        builder.environment().merge("MAVEN_OPTS", JVM_OPTIONS, (given, quick) -> given + " " + quick);
+        for (var variable : List.of("MAVEN_OPTS", "GRADLE_OPTS")) {
+            builder.environment().merge(variable, TOOL_OPTIONS, (given, quick) -> given + " " + quick);
+        }
         builder.environment().keySet().removeAll(List.of("MAVEN_ARGS", "MAVEN_BASEDIR"));
         var process = builder.start();
         try {
