@@ -1,5 +1,6 @@
 package io.actd.examples;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,6 +28,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,10 +41,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,13 +68,19 @@ class AuctionServiceIT {
 
     private static final int AUCTIONS = TestSize.of(3, 6);
 
-    /** The rolling update restarts this many nodes. The last one is node 1, which has formed the cluster. */
-    private static final int UPDATED_NODES = TestSize.of(1, 3);
+    /**
+     * The rolling update restarts this many nodes. The last one is node 1, which has formed the cluster.
+     * {@code EmbeddedClusterIT} also shuts nodes down and starts them again.
+     */
+    private static final int UPDATED_NODES = TestSize.of(0, 3);
+
+    /** Whether the nodes load the member's classes from the AOT cache of {@code bin/actd}, and so start faster. */
+    private static final boolean USES_AOT_CACHE = TestSize.of(true, false);
 
     private static final int BIDS_PER_STEP = TestSize.of(2, 10);
 
     /** It leaves CPU time for the nodes that start. */
-    private static final Duration BID_INTERVAL = Duration.ofMillis(TestSize.of(400, 100));
+    private static final Duration BID_INTERVAL = Duration.ofMillis(TestSize.of(800, 100));
 
     /** The example has fixed ports, so each run gets loopback addresses of its own. */
     private final String subnet = "127.%d.%d."
@@ -131,12 +139,7 @@ class AuctionServiceIT {
         }
     }
 
-    /**
-     * While the script starts three nodes, their processes are unknown. The partition does not affect those
-     * connections, because two of the nodes have been restarted by then.
-     */
     private Optional<TcpProxy.Route> route(Socket socket, int to) {
-        if (nodes.isEmpty()) return Optional.of(new TcpProxy.Route(new TcpProxy.Link(), new TcpProxy.Link()));
         return SocketOwner.of(socket, nodes.entrySet(), node -> node.getValue().pid())
                 .map(from -> links.computeIfAbsent(Set.copyOf(List.of(from.getKey(), to)), pair -> new TcpProxy.Link()))
                 .map(link -> new TcpProxy.Route(link, link));
@@ -159,6 +162,7 @@ class AuctionServiceIT {
             while (acknowledged.size() < AUCTIONS) acknowledged.put(open(3600), 0L);
             var bidders = acknowledged.keySet().stream().map(this::startBidder).toList();
             rescale(store, 4, "0000-0255|0256-0511|0512-0767|0768-1023");
+            awaitMoreBids();
 
             for (int node = UPDATED_NODES; node >= 1; node--) {
                 stop(node);
@@ -193,16 +197,29 @@ class AuctionServiceIT {
         assertEquals(List.of(workingDirectory.resolve("auctions.etcd")), MavenProjects.list(workingDirectory));
     }
 
-    private void startThreeNodes() {
+    private void startThreeNodes() throws IOException {
         var script = run();
-        awaitLine(script, "the service is ready");
+        var shell = ProcessHandle.of(script.pid()).orElseThrow();
+        // The proxies must know the processes before the script names them.
         for (int node = 1; node <= 3; node++) {
-            var pid = awaitLine(script, "process (\\d+) serves .*:808" + node).group(1);
-            nodes.put(node, ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+            var variable = "NODE=" + node;
+            nodes.put(node, await("the process of node " + node, () -> shell.children()
+                    .filter(child -> environment(child).contains(variable))
+                    .findAny()));
+        }
+        awaitLine(script, "the service is ready");
+        nodes.forEach((node, process) -> awaitLine(script, "process " + process.pid() + " serves .*:808" + node));
+    }
+
+    private static List<String> environment(ProcessHandle process) {
+        try {
+            return List.of(Files.readString(Path.of("/proc/" + process.pid() + "/environ"), ISO_8859_1).split("\0"));
+        } catch (IOException ended) {
+            return List.of();
         }
     }
 
-    private void start(int... numbers) {
+    private void start(int... numbers) throws IOException {
         for (int node : numbers) {
             nodes.put(node, ProcessHandle.of(run("node", "" + node).pid()).orElseThrow());
         }
@@ -311,11 +328,11 @@ class AuctionServiceIT {
         return running;
     }
 
-    private ExternalMember run(String... arguments) {
+    private ExternalMember run(String... arguments) throws IOException {
         var command = new ArrayList<>(List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", workingDirectory.toString()));
         command.add(Path.of("run-auctions").toAbsolutePath().toString());
         command.addAll(List.of(arguments));
-        var environment = Map.of(
+        var environment = new HashMap<>(Map.of(
                 "AUCTIONS_HOST",
                 proxyHost,
                 "BIND_HOST",
@@ -325,9 +342,27 @@ class AuctionServiceIT {
                 "JDK_JAVA_OPTIONS",
                 MavenProjects.JVM_OPTIONS,
                 "ACTD_NO_REBUILD",
-                "1");
+                "1"));
+        if (USES_AOT_CACHE) environment.put("_JAVA_OPTIONS", aotCacheOptions());
         scripts.add(new ExternalMember(command, environment, logs.resolve("output")));
         return scripts.getLast();
+    }
+
+    /**
+     * The JVM accepts the cache only if the class path begins with the jars of the server, in the order of their names.
+     * In {@code _JAVA_OPTIONS}, the property overrides the class path that the script gives.
+     */
+    private static String aotCacheOptions() throws IOException {
+        var server = MavenProjects.ROOT.resolve("node/target/actd");
+        var entries = new LinkedHashMap<Path, String>();
+        Stream.of(
+                        MavenProjects.list(server.resolve("lib")).stream().sorted(),
+                        Stream.of(Path.of("target/classes").toAbsolutePath()),
+                        Stream.of(Files.readString(Path.of("target/classpath")).split(":")).map(Path::of))
+                .flatMap(paths -> paths)
+                .forEach(path -> entries.putIfAbsent(path.getFileName(), path.toString()));
+        return "-XX:+UseCompactObjectHeaders '-XX:AOTCache=%s' '-Djava.class.path=%s'"
+                .formatted(server.resolve("actd.aot"), String.join(":", entries.values()));
     }
 
     private String memberUrl(int node) {
@@ -382,11 +417,9 @@ class AuctionServiceIT {
         await(key + " = " + value, () -> store.get(key).map(KeyValue::asString).filter(value::equals));
     }
 
-    private MatchResult awaitLine(ExternalMember script, String regex) {
-        var pattern = Pattern.compile(regex);
-        return await(regex, () -> script.log().all().stream()
-                .flatMap(line -> pattern.matcher(line).results())
-                .findFirst());
+    private void awaitLine(ExternalMember script, String regex) {
+        var matches = Pattern.compile(regex).asPredicate();
+        await(regex, () -> script.log().find(matches));
     }
 
     private void awaitTrue(String what, BooleanSupplier condition) {
