@@ -7,6 +7,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.typesafe.config.ConfigFactory;
 import io.actd.client.Keys;
+import io.actd.client.OutcomeUnknownException;
+import io.actd.client.Settings;
+import io.actd.client.Store;
+import io.actd.client.StoreUnavailableException;
 import io.actd.pekko.ActdStore;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
@@ -25,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
@@ -40,9 +45,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.KeyValuePair;
 
-/** Runs the nodes of an application in one JVM. Node 1 has the address 127.0.0.1, node 2 has 127.0.0.2, and so on. */
+/**
+ * Runs the nodes of an application in one JVM. Node 1 has the address 127.0.0.1, node 2 has 127.0.0.2, and so on.
+ *
+ * <p>The client of a node gives each request five seconds, which a busy machine can exceed. So the tests repeat what
+ * they ask of a node, and use {@link #connect} for requests of their own.
+ */
 abstract class EmbeddedStoreTestBase {
     static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("actd.timeout", 180));
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
     static final String SINGLE = "actd.embedded { allow-fewer-initial-members = on, initial-members = [n1] }\n";
     static final String CLIENT = "pekko.cluster.roles = [client]\n";
 
@@ -58,8 +69,13 @@ abstract class EmbeddedStoreTestBase {
     @TempDir
     Path dir;
 
-    /** Persists each string, and replies with its sequence number. A number only asks for the last one. */
+    /**
+     * Persists each string unless it repeats the last one, and replies with its sequence number. A number only asks for
+     * the last sequence number.
+     */
     private static final class Counter extends AbstractPersistentActor {
+        private String last = "";
+
         Counter(AtomicInteger starts) {
             starts.incrementAndGet();
         }
@@ -71,17 +87,25 @@ abstract class EmbeddedStoreTestBase {
 
         @Override
         public Receive createReceiveRecover() {
-            return receiveBuilder().matchAny(event -> {}).build();
+            return receiveBuilder().match(String.class, event -> last = event).build();
         }
 
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .match(
-                            String.class,
-                            event -> persist(event, done -> getSender().tell(lastSequenceNr(), getSelf())))
-                    .match(Integer.class, read -> getSender().tell(lastSequenceNr(), getSelf()))
+                    .match(String.class, this::onEvent)
+                    .match(Integer.class, read -> reply())
                     .build();
+        }
+
+        private void onEvent(String event) {
+            if (event.equals(last)) reply();
+            else persist(event, done -> reply());
+            last = event;
+        }
+
+        private void reply() {
+            getSender().tell(lastSequenceNr(), getSelf());
         }
     }
 
@@ -116,11 +140,14 @@ abstract class EmbeddedStoreTestBase {
                   data-dir = "%2$s/n%1$d", peer-secret-file = "%2$s/secret"
                   client-port-offset = %4$d, peer-port-offset = %5$d
                 }
-                actd.session-timeout = 30s
+                actd { session-timeout = 1m, lease.lease-operation-timeout = 30s }
                 pekko {
+                  actor.creation-timeout = 2m
+                  persistence.journal-plugin-fallback { circuit-breaker.call-timeout = 1m, recovery-event-timeout = 2m }
                   remote.artery { canonical { hostname = "127.0.0.%1$d", port = %3$d }, bind.bind-timeout = 1m }
                   cluster { roles = [actd], jmx.enabled = off, gossip-interval = 200ms, leader-actions-interval = 200ms }
-                  cluster.split-brain-resolver.stable-after = 1m # a busy machine must not down a node
+                  cluster.periodic-tasks-initial-delay = 200ms
+                  cluster.split-brain-resolver.stable-after = 10m # a busy machine must not down a node
                   coordinated-shutdown { exit-jvm = off, phases { service-stop.timeout = 2m, actd-await-other-nodes.timeout = 2m } }
                 }
                 """.formatted(number, dir, ports[0], ports[1] - ports[0], ports[2] - ports[0]);
@@ -156,8 +183,28 @@ abstract class EmbeddedStoreTestBase {
         return ClusterSharding.get(node).start("counter", counter(), settings, extractor);
     }
 
+    /** Persists one event on this node, and returns its sequence number. */
     Object count(ActorSystem node) {
-        return join(Patterns.ask(node.actorOf(counter()), "a", TIMEOUT));
+        var event = UUID.randomUUID().toString();
+        return askUntilReply(() -> node.actorOf(counter()), event);
+    }
+
+    /** A persistent actor stops without a reply if a request of its journal has timed out. */
+    static Object askUntilReply(Supplier<ActorRef> recipient, Object message) {
+        return Polling.await(
+                "the reply to " + message,
+                TIMEOUT,
+                () -> join(Patterns.ask(recipient.get(), message, ATTEMPT_TIMEOUT)
+                        .handle((reply, timeout) -> Optional.ofNullable(reply))));
+    }
+
+    /** The settings for a client of one node's member. */
+    Settings clientSettings(int number) {
+        return Settings.of("127.0.0." + number + ":" + ports[1]).withTimeout(TIMEOUT);
+    }
+
+    Store connect(int number) {
+        return Store.connect(clientSettings(number));
     }
 
     static long stoppingNodes(ActorSystem node) {
@@ -175,9 +222,15 @@ abstract class EmbeddedStoreTestBase {
         await(text, () -> log.stream().anyMatch(line -> line.contains(text)));
     }
 
+    /** A request of the condition that times out counts as false. */
     static void await(String what, BooleanSupplier condition) {
-        Polling.await(what, TIMEOUT, Duration.ofMillis(50), () -> Optional.of(true)
-                .filter(unused -> condition.getAsBoolean()));
+        Polling.await(what, TIMEOUT, Duration.ofMillis(50), () -> {
+            try {
+                return Optional.of(true).filter(unused -> condition.getAsBoolean());
+            } catch (StoreUnavailableException | OutcomeUnknownException timeout) {
+                return Optional.empty();
+            }
+        });
     }
 
     static <T> T join(CompletionStage<T> stage) {
