@@ -221,8 +221,9 @@ class ClusterJoinIT {
 
     @Test
     void registeredService_isDiscoveredUntilShutdown(ActdCluster store) throws Exception {
-        var system = TestActorSystems.start(store.endpoints(), "pekko.discovery.method = actd");
-        var other = TestActorSystems.start(store.endpoints(), "");
+        var system =
+                TestActorSystems.start(store.endpoints(), "pekko { actor.provider = local, discovery.method = actd }");
+        var other = TestActorSystems.start(store.endpoints(), "pekko.actor.provider = local");
         try {
             ServiceRegistration.of(other, "billing", "10.0.0.7", 8080)
                     .toCompletableFuture()

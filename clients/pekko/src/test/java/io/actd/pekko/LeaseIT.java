@@ -18,6 +18,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -41,22 +42,31 @@ import org.junit.jupiter.api.Test;
 @ActdTest(members = 3)
 @Tag("slow")
 class LeaseIT {
-    private static final String TIMEOUTS = "actd.session-timeout = 30s, actd.lease.lease-operation-timeout = 10s";
+    private static final String TIMEOUTS = "actd.session-timeout = 30s, actd.lease.lease-operation-timeout = 10s\n";
 
+    /** Only the lease of the split brain resolver needs Pekko Cluster. */
+    private static final String LOCAL = "pekko.actor.provider = local\n";
+
+    private final List<ActorSystem> systems = new ArrayList<>();
     private ActorSystem one;
     private ActorSystem two;
 
     @BeforeEach
     void start(ActdCluster cluster) {
-        one = TestActorSystems.start(cluster.endpoints(), TIMEOUTS);
-        two = TestActorSystems.start(cluster.endpoints(), TIMEOUTS);
+        one = start(cluster.endpoints(), LOCAL + TIMEOUTS);
+        two = start(cluster.endpoints(), LOCAL + TIMEOUTS);
+    }
+
+    private ActorSystem start(String endpoints, String settings) {
+        systems.add(TestActorSystems.start(endpoints, settings));
+        return systems.getLast();
     }
 
     @AfterEach
-    void stop() throws Exception {
-        for (var system : new ActorSystem[] {one, two}) {
-            system.terminate();
-            system.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
+    void stop() {
+        systems.forEach(ActorSystem::terminate);
+        for (var system : systems) {
+            system.getWhenTerminated().toCompletableFuture().join();
         }
     }
 
@@ -72,6 +82,7 @@ class LeaseIT {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!done(lease.acquire().exceptionally(slow -> false))) {
             assertTrue(System.nanoTime() < deadline, "not free");
+            LockSupport.parkNanos(50_000_000);
         }
     }
 
@@ -95,9 +106,9 @@ class LeaseIT {
 
     @Test
     void leaseWithItsOwnEndpoints_isRejected(ActdCluster cluster) {
-        one.terminate();
-        one = TestActorSystems.start(
-                cluster.endpoints(), "eu-lease { lease-class = io.actd.pekko.ActdLease, endpoints = \"eu:1\" }");
+        one = start(
+                cluster.endpoints(),
+                LOCAL + "eu-lease { lease-class = io.actd.pekko.ActdLease, endpoints = \"eu:1\" }");
         var failure =
                 assertThrows(ConfigException.class, () -> LeaseProvider.get(one).getLease("a", "eu-lease", "owner"));
         assertTrue(failure.getMessage().contains("all leases use actd.endpoints"), failure.getMessage());
@@ -125,10 +136,9 @@ class LeaseIT {
 
     @Test
     void resolverDecides_leaseIsRetained(ActdCluster cluster) throws Exception {
-        one.terminate();
-        one = TestActorSystems.start(
-                cluster.endpoints(),
-                "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1s, " + TIMEOUTS);
+        one = start(
+                cluster.endpoints(), TIMEOUTS + "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1s");
+        two = start(cluster.endpoints(), TIMEOUTS);
         var lease = lease(one, "orders-pekko-sbr", "majority");
         assertTrue(done(lease.acquire()));
         long first = System.nanoTime();
@@ -145,12 +155,10 @@ class LeaseIT {
 
     @Test
     void sameSideResolver_borrowsLeaseAndExcludesOtherSides(ActdCluster cluster) throws Exception {
-        one.terminate();
         var settings =
-                TIMEOUTS + ", actd.prefix = side, pekko.cluster.split-brain-resolver.lease-majority.release-after = 0s";
-        one = TestActorSystems.start(cluster.endpoints(), settings);
-        two.terminate();
-        two = TestActorSystems.start(cluster.endpoints(), settings);
+                TIMEOUTS + "actd.prefix = side, pekko.cluster.split-brain-resolver.lease-majority.release-after = 0s";
+        one = start(cluster.endpoints(), settings);
+        two = start(cluster.endpoints(), settings);
         var owner =
                 lease(one, "orders-pekko-sbr", Cluster.get(one).selfAddress().hostPort());
         var leader = lease(two, "orders-pekko-sbr", "leader");
@@ -204,8 +212,7 @@ class LeaseIT {
     /** Returns false if the owner loses the lease while it is connected, as a short session may on a busy machine. */
     private boolean keepsLeaseUntilDisconnected(ActdCluster cluster, int sessionSeconds) throws Exception {
         try (var proxy = new TcpProxy(cluster.leader().url())) {
-            one.terminate();
-            one = TestActorSystems.start(proxy.url(), TIMEOUTS + ", actd.session-timeout = " + sessionSeconds + "s");
+            one = start(proxy.url(), LOCAL + TIMEOUTS + "actd.session-timeout = " + sessionSeconds + "s");
             var lost = new LinkedBlockingQueue<Optional<Throwable>>();
             var name = "kept-" + sessionSeconds;
             var lease = lease(one, name, "owner");
@@ -235,8 +242,7 @@ class LeaseIT {
 
     @Test
     void hundredsOfShardsAskASlowStore_waitForTheirTurnButTheResolverDoesNot(ActdCluster cluster) throws Exception {
-        one.terminate();
-        one = TestActorSystems.start(cluster.endpoints(), "actd { prefix = many, lease.lease-operation-timeout = 1s }");
+        one = start(cluster.endpoints(), "actd { prefix = many, lease.lease-operation-timeout = 1s }");
         acquireSoon(lease(one, "first", "owner"));
         var shards = IntStream.range(0, 320)
                 .mapToObj(i -> lease(one, "shard-" + i, "owner"))
@@ -254,18 +260,14 @@ class LeaseIT {
 
     @Test
     void lateResponse_failsAcquireAndFreesLease(ActdCluster cluster) throws Exception {
-        var shortTimeout = TestActorSystems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 1s");
-        try {
-            acquireSoon(lease(shortTimeout, "f", "owner"));
-            cluster.members().forEach(member -> member.pause());
-            var late = lease(shortTimeout, "g", "owner");
-            var failure = assertThrows(ExecutionException.class, () -> done(late.acquire()));
-            assertTrue(failure.getCause() instanceof LeaseException);
-            cluster.members().forEach(member -> member.resume());
-            assertFalse(late.checkLease());
-            acquireSoon(lease(two, "g", "another"));
-        } finally {
-            shortTimeout.terminate();
-        }
+        var shortTimeout = start(cluster.endpoints(), LOCAL + "actd.lease.lease-operation-timeout = 1s");
+        acquireSoon(lease(shortTimeout, "f", "owner"));
+        cluster.members().forEach(member -> member.pause());
+        var late = lease(shortTimeout, "g", "owner");
+        var failure = assertThrows(ExecutionException.class, () -> done(late.acquire()));
+        assertTrue(failure.getCause() instanceof LeaseException);
+        cluster.members().forEach(member -> member.resume());
+        assertFalse(late.checkLease());
+        acquireSoon(lease(two, "g", "another"));
     }
 }

@@ -179,7 +179,7 @@ class ServiceRegistryIT {
                 ClusterBootstrap.get(node).start();
             }
             for (var node : nodes) {
-                Polling.await("two members", LONG, () -> Optional.of(
+                Polling.await("two members", LONG, Duration.ofMillis(50), () -> Optional.of(
                                 Cluster.get(node).state().members().size())
                         .filter(size -> size == 2));
             }

@@ -1,5 +1,6 @@
 package io.actd.pekko;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.junit5.ActdCluster;
@@ -27,9 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs three Pekko nodes as processes against a three-member store. In each round the network is partitioned, or a node
- * or a member is killed. Checks that two singletons never overlap, that at least one node survives, and that the
- * singleton comes back. {@code -Dfaults.scale=8} runs each fault eight times.
+ * Runs three Pekko nodes against a three-member store. In each round the network is partitioned, or a node or a member
+ * is killed. Checks that two singletons never overlap, that at least one node survives, and that the singleton comes
+ * back. The nodes are processes if one is to be killed. {@code -Dfaults.scale=8} runs each fault eight times.
  */
 @ActdTest(members = 3)
 @Tag("slow")
@@ -59,10 +60,8 @@ class SplitBrainIT {
         ONE_BROKEN_LINK
     }
 
-    /** A process with its output. The test object is the lock, and is notified of each change. */
-    private final class Node {
-        final Process process;
-        final PrintStream stdin;
+    /** A {@link SplitBrainNode} with its output. The test object is the lock, and is notified of each change. */
+    private abstract class Node {
         final List<String> output = new ArrayList<>();
 
         @Nullable
@@ -74,7 +73,76 @@ class SplitBrainIT {
         /** The time at which it got the singleton; 0 if it does not have it. */
         long since;
 
-        Node(String endpoints) throws IOException {
+        final void onLine(String line) {
+            synchronized (SplitBrainIT.this) {
+                output.add(line);
+                if (!line.startsWith(SplitBrainNode.EVENT_PREFIX)) return;
+                var words = line.split(" ", 4);
+                long time = Long.parseLong(words[1]);
+                switch (words[2]) {
+                    case "up" -> address = words[3];
+                    case "sees" -> members = List.of(words[3].split(" "));
+                    case "down" -> {
+                        address = null;
+                        terminations++;
+                    }
+                    case "begins" -> since = time;
+                    case "ends" -> onSingletonStopped(time);
+                    default -> throw new IllegalStateException(line);
+                }
+                SplitBrainIT.this.notifyAll();
+            }
+        }
+
+        final void onSingletonStopped(long time) {
+            if (since != 0) periods.add(new SingletonPeriod(since, time));
+            since = 0;
+        }
+
+        final void disconnectFrom(Node other) {
+            disconnect(requireNonNull(other.address));
+            other.disconnect(requireNonNull(address));
+        }
+
+        abstract void disconnect(String from);
+
+        /** Begins to end the node. */
+        abstract void stop();
+
+        abstract void awaitEnd() throws InterruptedException;
+    }
+
+    private final class LocalNode extends Node {
+        private final SplitBrainNode node;
+        private final Thread thread;
+
+        LocalNode(String endpoints) {
+            node = new SplitBrainNode(endpoints, this::onLine);
+            thread = Thread.ofPlatform().start(node::run);
+        }
+
+        @Override
+        void disconnect(String from) {
+            node.disconnect(from);
+        }
+
+        @Override
+        void stop() {
+            node.stop();
+        }
+
+        @Override
+        void awaitEnd() throws InterruptedException {
+            thread.join();
+        }
+    }
+
+    private final class ProcessNode extends Node {
+        private final Process process;
+        private final PrintStream stdin;
+        private long killedAt;
+
+        ProcessNode(String endpoints) throws IOException {
             process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
@@ -100,44 +168,30 @@ class SplitBrainIT {
             }
         }
 
-        private void onLine(String line) {
+        @Override
+        void disconnect(String from) {
+            stdin.println(from);
+        }
+
+        @Override
+        void stop() {
+            killedAt = System.nanoTime();
+            process.destroyForcibly();
+        }
+
+        @Override
+        void awaitEnd() throws InterruptedException {
+            process.waitFor();
             synchronized (SplitBrainIT.this) {
-                output.add(line);
-                if (!line.startsWith(SplitBrainNode.EVENT_PREFIX)) return;
-                var words = line.split(" ", 4);
-                long time = Long.parseLong(words[1]);
-                switch (words[2]) {
-                    case "up" -> address = words[3];
-                    case "sees" -> members = List.of(words[3].split(" "));
-                    case "down" -> {
-                        address = null;
-                        terminations++;
-                    }
-                    case "begins" -> since = time;
-                    case "ends" -> onSingletonStopped(time);
-                    default -> throw new IllegalStateException(line);
-                }
-                SplitBrainIT.this.notifyAll();
+                onSingletonStopped(killedAt);
             }
         }
+    }
 
-        private void onSingletonStopped(long time) {
-            if (since != 0) periods.add(new SingletonPeriod(since, time));
-            since = 0;
-        }
-
-        void disconnectFrom(Node other) {
-            stdin.println(other.address);
-            other.stdin.println(address);
-        }
-
-        void kill() throws InterruptedException {
-            long time = System.nanoTime();
-            process.destroyForcibly().waitFor();
-            synchronized (SplitBrainIT.this) {
-                onSingletonStopped(time);
-            }
-        }
+    private Node startNode(ActdCluster store) throws IOException {
+        return FAULTS.contains(Fault.KILLED_NODE)
+                ? new ProcessNode(store.endpoints())
+                : new LocalNode(store.endpoints());
     }
 
     private synchronized void await(String what, BooleanSupplier condition) throws InterruptedException {
@@ -176,7 +230,7 @@ class SplitBrainIT {
     void partitionsAndKills_oneSideSurvivesWithOneSingleton(ActdCluster store) throws Exception {
         var random = new Random(SEED);
         try {
-            for (int i = 0; i < 3; i++) nodes.add(new Node(store.endpoints()));
+            for (int i = 0; i < 3; i++) nodes.add(startNode(store));
             await("the first cluster", this::isHealthy);
             for (int round = 0; round < ROUNDS; round++) {
                 var fault = FAULTS.get(round % FAULTS.size());
@@ -184,7 +238,8 @@ class SplitBrainIT {
                 assertNoOverlappingSingletons();
             }
         } finally {
-            for (var node : nodes) node.kill();
+            nodes.forEach(Node::stop);
+            for (var node : nodes) node.awaitEnd();
         }
     }
 
@@ -213,7 +268,8 @@ class SplitBrainIT {
         switch (fault) {
             case KILLED_MEMBER -> {}
             case KILLED_NODE -> {
-                victim.kill();
+                victim.stop();
+                victim.awaitEnd();
                 nodes.remove(victim);
             }
             case EACH_NODE_ALONE, ONE_BROKEN_LINK -> {
@@ -235,7 +291,7 @@ class SplitBrainIT {
         System.out.printf(
                 "%s%s: the singleton was back after %.1f s%n",
                 fault, victim == singletonHost ? " at home" : "", seconds);
-        if (fault == Fault.KILLED_NODE) nodes.add(new Node(store.endpoints()));
+        if (fault == Fault.KILLED_NODE) nodes.add(startNode(store));
         member.restart();
         await("all nodes", this::isHealthy);
         assertTrue(

@@ -20,11 +20,13 @@ final class TestActorSystems {
                   stdout-loglevel = OFF
                   fail-mixed-versions = off # pekko-discovery stays as it is with -Dpekko.version
                   cluster { gossip-interval = 200 ms, leader-actions-interval = 200 ms }
+                  cluster.periodic-tasks-initial-delay = 200 ms
                   use-slf4j = off
                   actor.provider = cluster
                   actor.typed.library-extensions = [] # the receptionist would need pekko-cluster-typed
                   actor.default-dispatcher.fork-join-executor { parallelism-min = 2, parallelism-max = 2 }
                   remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
+                  remote.artery.bind.bind-timeout = 1m
                   cluster.jmx.multi-mbeans-in-same-jvm = on
                   cluster.shutdown-after-unsuccessful-join-seed-nodes = off
                   coordinated-shutdown.exit-jvm = off
