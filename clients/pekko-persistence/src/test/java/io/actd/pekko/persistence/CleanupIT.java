@@ -217,8 +217,8 @@ class CleanupIT {
             client.put("connected", "");
             var before = stored();
             var result = call.apply(client.async());
-            Polling.await(
-                    "the transaction", timeout, () -> Optional.of(stored()).filter(now -> !now.equals(before)));
+            Polling.await("the transaction", timeout, Duration.ofMillis(50), () -> Optional.of(stored())
+                    .filter(now -> !now.equals(before)));
             meanwhile.call();
             proxy.disconnect();
             responses.open();

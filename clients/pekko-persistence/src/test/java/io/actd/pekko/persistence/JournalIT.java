@@ -10,6 +10,7 @@ import io.actd.client.Op;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
+import io.actd.testkit.TestSize;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -98,9 +99,10 @@ class JournalIT {
     @Test
     void replayOverSeveralPages_returnsAllEvents() throws Exception {
         var ledger = Ledger.of(system, "long");
-        var events = IntStream.range(0, 700).mapToObj(i -> "e" + i).toList();
+        int count = TestSize.of(110, 700); // the first page has 100 writes, and later ones up to 500
+        var events = IntStream.range(0, count).mapToObj(i -> "e" + i).toList();
         for (var event : events) Ledger.write(ledger, event);
-        assertEquals(700L, Ledger.<Long>ask(ledger, Ledger.Ask.SEQUENCE));
+        assertEquals(Long.valueOf(count), Ledger.<Long>ask(ledger, Ledger.Ask.SEQUENCE));
         Ledger.stop(system, ledger);
         assertEquals(events, replayed("long", Recovery.create()));
     }

@@ -115,7 +115,8 @@ class ProjectionIT {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        Polling.await(what, Duration.ofMinutes(1), () -> Optional.of(true).filter(x -> condition.getAsBoolean()));
+        Polling.await(what, Duration.ofMinutes(1), Duration.ofMillis(50), () -> Optional.of(true)
+                .filter(x -> condition.getAsBoolean()));
     }
 
     private void awaitSold(String item) {

@@ -9,10 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.typesafe.config.ConfigFactory;
 import io.actd.pekko.ActdHealthCheck;
 import io.actd.pekko.ActdStore;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Restores a real member under running applications. */
 @Tag("slow")
 class RestoreIT {
+    private record Product(String server, String client, String utility) {}
+
+    private static final Product ACTD = new Product("../../bin/actd", "../../bin/actdctl", "../../bin/actdutl");
+
     private final String url = "http://127.0.0.1:" + Ports.free();
     private final String peerUrl = "http://127.0.0.1:" + Ports.free();
     private final List<ActorSystem> systems = new ArrayList<>();
@@ -42,15 +48,18 @@ class RestoreIT {
     }
 
     @Test
-    void restoreWithOrWithoutBump_shutsDownTheApplication() throws Exception {
+    void restoreWithoutBump_shutsDownTheApplication() throws Exception {
+        // The revision goes back alike in both.
+        var product =
+                TestSize.of(new Product(Etcd.binary("etcd"), Etcd.binary("etcdctl"), Etcd.binary("etcdutl")), ACTD);
         ActorSystem first;
         ActorRef stale;
         ActorSystem withSecondStore;
-        try (var member = member("original")) {
+        try (var member = member(product, "original")) {
             first = application();
             stale = Ledger.of(first, "p");
             Ledger.write(stale, "kept");
-            run("../../bin/actdctl", "--endpoints=" + url, "--dial-timeout=30s", "snapshot", "save", dir + "/backup");
+            save(product);
             Ledger.write(stale, "lost");
             assertTrue(join(new ActdHealthCheck(first).get()));
             withSecondStore = application("""
@@ -58,9 +67,8 @@ class RestoreIT {
                     """.formatted(url));
             assertEquals(2L, Ledger.<Long>ask(Ledger.of(withSecondStore, "p"), Ledger.Ask.SEQUENCE));
         }
-        restore("plain", "--bump-revision=0");
-        ActorSystem idle;
-        try (var member = member("plain")) {
+        restore(product, "plain", "--bump-revision=0");
+        try (var member = member(product, "plain")) {
             for (var command : List.<Object>of(new Ledger.Save("lost"), new Ledger.Delete(2))) {
                 String failure = Ledger.ask(stale, command);
                 assertTrue(failure.contains("restored from a backup"), failure);
@@ -72,12 +80,23 @@ class RestoreIT {
                     IllegalStateException.class,
                     ActdStore.forPlugin(withSecondStore, "actd.journal")::checkNotRestored);
             ActdStore.get(withSecondStore).checkNotRestored();
+            var restarted = application();
+            assertEquals(List.of("kept"), Ledger.ask(Ledger.of(restarted, "p"), Ledger.Ask.EVENTS));
+            assertTrue(join(new ActdHealthCheck(restarted).get()));
+        }
+    }
+
+    @Test
+    void restoreWithBump_shutsDownAnIdleApplication() throws Exception {
+        ActorSystem idle;
+        try (var member = member(ACTD, "original")) {
             idle = application();
-            assertEquals(List.of("kept"), Ledger.ask(Ledger.of(idle, "p"), Ledger.Ask.EVENTS));
+            Ledger.write(Ledger.of(idle, "p"), "kept");
+            save(ACTD);
             assertTrue(join(new ActdHealthCheck(idle).get()));
         }
-        restore("bumped");
-        try (var member = member("bumped")) {
+        restore(ACTD, "bumped");
+        try (var member = member(ACTD, "bumped")) {
             assertNoticed(idle);
             // The offset of a tagged event must have room for the revision after the jump.
             long revision = ActdStore.get(application()).store().put("marker", "");
@@ -110,15 +129,19 @@ class RestoreIT {
         return system;
     }
 
-    private ExternalMember member(String data) {
-        var command = new ArrayList<>(List.of("../../bin/actd"));
+    private ExternalMember member(Product product, String data) {
+        var command = new ArrayList<>(List.of(product.server()));
         command.addAll(MemberFlags.arguments(MemberFlags.of("m", dir.resolve(data), url, peerUrl)));
         return new ExternalMember(command, Map.of(), dir.resolve(data + ".log")).awaitReady();
     }
 
-    private void restore(String data, String... flags) {
+    private void save(Product product) {
+        run(product.client(), "--endpoints=" + url, "--dial-timeout=30s", "snapshot", "save", dir + "/backup");
+    }
+
+    private void restore(Product product, String data, String... flags) {
         var command = new ArrayList<>(List.of(
-                "../../bin/actdutl",
+                product.utility(),
                 "snapshot",
                 "restore",
                 dir + "/backup",

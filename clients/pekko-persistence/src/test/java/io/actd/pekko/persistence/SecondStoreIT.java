@@ -17,10 +17,12 @@ import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
 import io.actd.pekko.ActdStore;
 import io.actd.pekko.persistence.JournalMigration.Plugins;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +60,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests plugins with their own endpoints. The second store is a process. */
+/** Tests plugins with their own endpoints. The second store is a process, of etcd or at full size of actd. */
 @ActdTest
 @Tag("slow")
 class SecondStoreIT {
@@ -79,7 +81,7 @@ class SecondStoreIT {
     @BeforeAll
     static void startSecondStore(ActdCluster cluster, @TempDir Path dir) {
         first = cluster.endpoints();
-        var command = new ArrayList<>(List.of("../../bin/actd"));
+        var command = new ArrayList<>(List.of(TestSize.of(Etcd.binary("etcd"), "../../bin/actd")));
         command.addAll(MemberFlags.arguments(
                 MemberFlags.of("m", dir.resolve("data"), SECOND, "http://127.0.0.1:" + Ports.free())));
         secondMember = new ExternalMember(command, Map.of(), dir.resolve("member.log")).awaitReady();
@@ -87,7 +89,7 @@ class SecondStoreIT {
 
     @AfterAll
     static void stopSecondStore() {
-        secondMember.close();
+        if (secondMember != null) secondMember.close();
     }
 
     /** A replica whose state is the sum of all events. It also keeps that sum in a map of the test. */
