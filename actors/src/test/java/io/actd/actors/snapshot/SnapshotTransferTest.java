@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,9 +19,11 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends snapshots over a connection that loses, duplicates and corrupts messages. */
@@ -78,8 +81,12 @@ class SnapshotTransferTest {
         }
     }
 
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, TestSize.of(2, 6));
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void messagesLostAndDuplicated_snapshotIsDelivered(int seed) throws IOException {
         try (var fixture = new SnapshotTransferFixture()) {
             var random = new Random(seed);
