@@ -3,6 +3,7 @@ package io.actd.cli.actdctl;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -35,6 +36,16 @@ public record ActdctlRunner(String endpoint) {
 
     public Result runWith(InputStream input, String... args) {
         return runWith(environment(args), input, args);
+    }
+
+    /**
+     * Runs a command and returns its exit status. It replaces neither standard input nor standard error, so concurrent
+     * tests can use it.
+     */
+    int runWithSharedStreams(OutputStream out, String... args) {
+        var tool = new Actdctl();
+        tool.out = out;
+        return tool.execute(environment(args), args);
     }
 
     public synchronized Result runWith(Map<String, String> variables, InputStream input, String... args) {

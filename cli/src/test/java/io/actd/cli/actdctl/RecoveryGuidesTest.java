@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.extensions.api.tool.CommandRunner;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import picocli.CommandLine;
 
 /**
@@ -27,6 +31,7 @@ import picocli.CommandLine;
  * and paths are replaced. A test does itself what a guide says in prose, and fails if it has left out a command.
  */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class RecoveryGuidesTest {
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final Pattern URL = Pattern.compile("http://(?:m|10\\.0\\.0\\.)(\\d):(2379|2380)");
@@ -89,7 +94,7 @@ class RecoveryGuidesTest {
         var arguments = words.subList(1, words.size());
         switch (words.getFirst()) {
             case "actdctl" -> {
-                return cluster.retry(local.substring("actdctl ".length()));
+                return retry(local.substring("actdctl ".length()));
             }
             case "actdutl" ->
                 assertEquals(
@@ -103,9 +108,21 @@ class RecoveryGuidesTest {
         return "";
     }
 
+    /** Its errors go to the output of the test. */
+    private ActdctlRunner.Result actdctl(String arguments) {
+        var out = new ByteArrayOutputStream();
+        int status = new ActdctlRunner("").runWithSharedStreams(out, cluster.withEndpoints(arguments));
+        return new ActdctlRunner.Result(status, out.toString(StandardCharsets.UTF_8), "");
+    }
+
+    private String retry(String arguments) {
+        return TestCluster.await(() -> actdctl(arguments), result -> result.exitCode() == 0)
+                .out();
+    }
+
     private void startManual() {
         cluster.start(3, Map.of());
-        cluster.retry("put color red");
+        retry("put color red");
     }
 
     /** Starts three voters and a replica. */
@@ -117,12 +134,12 @@ class RecoveryGuidesTest {
         }
         cluster.running().forEach(TestCluster.Host::member);
         awaitStatus("3 of 3 voters", "1 of 1 replicas");
-        cluster.retry("put color red");
+        retry("put color red");
     }
 
     private void awaitStatus(String... texts) {
         TestCluster.await(
-                () -> cluster.actdctl("cluster status"),
+                () -> actdctl("cluster status"),
                 result -> result.exitCode() == 0 && Stream.of(texts).allMatch(result.out()::contains));
     }
 
@@ -130,16 +147,16 @@ class RecoveryGuidesTest {
         cluster.running().forEach(TestCluster.Host::member);
         awaitStatus("Healthy", "3 of 3 voters");
         for (var host : cluster.running()) {
-            assertEquals("color\nred\n", cluster.retry("get color --endpoints " + host.clientUrl));
+            assertEquals("color\nred\n", retry("get color --endpoints " + host.clientUrl));
         }
-        cluster.retry("put color green");
+        retry("put color green");
         for (var guide : guides) assertEquals(List.of(), guide.commands, "commands that were not run");
     }
 
     /** Saves a backup, and later loses everything. */
     private void saveAndStop() {
         run("actdctl snapshot save backup.db --endpoints http://m1:2379", 1);
-        cluster.retry("put color blue");
+        retry("put color blue");
         var members = cluster.running();
         cluster.close();
         for (var host : members) TestCluster.execute(List.of("mv", host.dataDir.toString(), host.dataDir + ".old"));
@@ -148,7 +165,7 @@ class RecoveryGuidesTest {
     /** Cuts the power, and brings back only one host. Follows the guide until that is a cluster of its own. */
     private void recoverOn(int survivor) {
         var host = cluster.host(survivor);
-        cluster.retry("get color --endpoints " + host.clientUrl);
+        retry("get color --endpoints " + host.clientUrl);
         var members = cluster.running();
         cluster.dropped = message -> true;
         cluster.close();
@@ -158,7 +175,7 @@ class RecoveryGuidesTest {
         var guide = new Guide("membership.md", "Recover from loss of quorum");
         var doctor = guide.next("actdctl doctor").substring("actdctl ".length());
         TestCluster.await(
-                () -> cluster.actdctl(doctor), result -> result.out().contains(host.name + " has applied most"));
+                () -> actdctl(doctor), result -> result.out().contains(host.name + " has applied most"));
         host.stop();
         run(guide.next("cp "), survivor);
         run(guide.next("actd FLAGS --force-new-cluster"), survivor);

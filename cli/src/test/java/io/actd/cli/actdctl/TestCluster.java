@@ -227,10 +227,15 @@ public final class TestCluster implements AutoCloseable {
 
     /** Runs {@code actdctl ARGUMENTS} against the running hosts, and confirms what it asks. */
     public ActdctlRunner.Result actdctl(String arguments) {
+        return new ActdctlRunner("").runWith("y\n", withEndpoints(arguments));
+    }
+
+    /** Splits the arguments of {@code actdctl}. Unless they name endpoints, it adds those of the running hosts. */
+    String[] withEndpoints(String arguments) {
         var endpoints = running().stream().map(host -> host.clientUrl).collect(Collectors.joining(","));
         var words = words(arguments).stream();
         if (!arguments.contains("--endpoints")) words = Stream.concat(Stream.of("--endpoints=" + endpoints), words);
-        return new ActdctlRunner("").runWith("y\n", words.toArray(String[]::new));
+        return words.toArray(String[]::new);
     }
 
     /** Returns the standard output of a command that must succeed. */

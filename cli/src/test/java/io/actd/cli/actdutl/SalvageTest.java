@@ -66,11 +66,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +81,7 @@ import picocli.CommandLine;
 
 /** Damages the directories of real members, and compares what is salvaged with a model. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class SalvageTest {
     private static final String STORE = "member/snap/db-0000000000000000/";
 
@@ -87,7 +91,7 @@ class SalvageTest {
     @TempDir
     Path directory;
 
-    private static final Map<String, String> WRITTEN = new TreeMap<>();
+    private static final Map<String, String> WRITTEN = new ConcurrentHashMap<>();
 
     private final Map<String, String> model = new TreeMap<>();
     private Path old;
@@ -400,25 +404,8 @@ class SalvageTest {
      */
     private void copyFixture(String engine) throws Exception {
         var fixture = fixtures.resolve(engine);
-        if (!Files.exists(fixture)) {
-            Actd.start(flags(directory.resolve("empty"), engine)).close();
-            assertEquals(0, run(directory.resolve("empty"), fixture, "--bump-revision", "1").exitCode);
-            for (int round = 0; round < 3; round++) {
-                append(fixture, commands(round));
-                try (var member = Actd.start(flags(fixture, engine))) {
-                    if (round == 1) {
-                        assertTrue(call(member, "kv/compaction", "{\"revision\":400,\"physical\":true}")
-                                .has("header"));
-                    }
-                }
-            }
-            append(fixture, List.of(put("tail", "only in the WAL")));
-            try (var segment = ENVIRONMENT
-                    .disk()
-                    .open(DamagedWal.segments(fixture.resolve("member/wal")).getLast())) {
-                segment.truncate(256 << 10); // most of the unused space, to save time
-            }
-            WRITTEN.putAll(model);
+        synchronized (SalvageTest.class) {
+            if (!Files.exists(fixture)) createFixture(fixture, engine);
         }
         model.putAll(WRITTEN);
         for (var file : files(fixture)) {
@@ -426,6 +413,27 @@ class SalvageTest {
             Files.createDirectories(copy.getParent());
             Files.copy(file, copy);
         }
+    }
+
+    private void createFixture(Path fixture, String engine) throws Exception {
+        Actd.start(flags(directory.resolve("empty"), engine)).close();
+        assertEquals(0, run(directory.resolve("empty"), fixture, "--bump-revision", "1").exitCode);
+        for (int round = 0; round < 3; round++) {
+            append(fixture, commands(round));
+            try (var member = Actd.start(flags(fixture, engine))) {
+                if (round == 1) {
+                    assertTrue(call(member, "kv/compaction", "{\"revision\":400,\"physical\":true}")
+                            .has("header"));
+                }
+            }
+        }
+        append(fixture, List.of(put("tail", "only in the WAL")));
+        try (var segment = ENVIRONMENT
+                .disk()
+                .open(DamagedWal.segments(fixture.resolve("member/wal")).getLast())) {
+            segment.truncate(256 << 10); // most of the unused space, to save time
+        }
+        WRITTEN.putAll(model);
     }
 
     private List<InternalRaftRequest.Builder> commands(int round) {
