@@ -8,6 +8,7 @@ import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
 import io.actd.grpc.rpc.FrameValidator;
 import io.actd.protocol.api.PutRequest;
+import io.actd.testkit.TestSize;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -157,7 +158,7 @@ class BadInputTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void jsonFarAboveTheLimit_getsTheErrorOfTheLimit(boolean withLength) throws Exception {
-        var body = new byte[30_000_000];
+        var body = new byte[TestSize.of(10_000_000, 30_000_000)]; // the limit is 8 MiB
         var publisher = withLength
                 ? HttpRequest.BodyPublishers.ofByteArray(body)
                 : HttpRequest.BodyPublishers.ofByteArrays(List.of(body));

@@ -38,6 +38,7 @@ import io.actd.requests.scheduler.Client;
 import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Priority;
+import io.actd.testkit.TestSize;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -72,7 +73,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that need more memory than a member has wait for it. */
@@ -189,8 +191,17 @@ class BurstTest {
         for (var response : responses) assertTrue(response.get() > minBytes);
     }
 
+    /** The budget for requests is 11.5 MiB. */
+    static List<Arguments> puts() {
+        return List.of(
+                Arguments.of(TestSize.of(250, 600), 1, 100_000),
+                Arguments.of(TestSize.of(120, 200), 40, 200_000),
+                Arguments.of(10_000, 1, 256),
+                Arguments.of(TestSize.of(2000, 3000), 3, 8000));
+    }
+
     @ParameterizedTest
-    @CsvSource({"600, 1, 100000", "200, 40, 200000", "10000, 1, 256", "3000, 3, 8000"})
+    @MethodSource("puts")
     @Tag("slow")
     void puts_areAllServed(int count, int connections, int valueBytes) throws Exception {
         assertAllServed(
@@ -285,8 +296,17 @@ class BurstTest {
                 0);
     }
 
+    /** Each burst needs at least three times the budget for responses. */
+    static List<Arguments> reads() {
+        return List.of(
+                Arguments.of("Range", TestSize.of(70, 200), 1, 200_000),
+                Arguments.of("Range", TestSize.of(700, 2000), 1, 20_000),
+                Arguments.of("Range", TestSize.of(15, 60), 5, 200_000),
+                Arguments.of("RangeStream", TestSize.of(15, 60), 5, 200_000));
+    }
+
     @ParameterizedTest
-    @CsvSource({"Range, 200, 1, 200000", "Range, 2000, 1, 20000", "Range, 60, 5, 200000", "RangeStream, 60, 5, 200000"})
+    @MethodSource("reads")
     @Tag("slow")
     void reads_areAllServed(String method, int count, int keys, int valueBytes) throws Exception {
         for (int i = 0; i < keys; i++) calls.put("k".repeat(i + 1), "v".repeat(valueBytes));
