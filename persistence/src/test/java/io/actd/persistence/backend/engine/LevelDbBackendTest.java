@@ -19,6 +19,7 @@ import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Platform;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.testkit.TestSize;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,6 +63,7 @@ final class LevelDbBackendTest {
     @Test
     @Tag("slow")
     void repeatedReopen_detectsTheEngineAndKeepsRecords() {
+        int puts = TestSize.of(30, 500);
         var model = new TreeMap<String, String>();
         for (int round = 0; round < 6; round++) {
             // The engine is given the first time and detected afterwards.
@@ -72,8 +74,8 @@ final class LevelDbBackendTest {
                 while (records.next()) current.put(text(records.key()), text(records.value()));
                 assertEquals(model, current);
             }
-            for (int i = 0; i < 500; i++) {
-                var key = "k" + (i * 7919 + round) % 1000;
+            for (int i = 0; i < puts; i++) {
+                var key = "k" + (i * 7919 + round) % (2 * puts);
                 put(backend, Bucket.KEY, key, "v" + round);
                 model.put(key, "v" + round);
             }
@@ -99,8 +101,8 @@ final class LevelDbBackendTest {
         var content = Files.readAllBytes(table);
         var data = IntStream.of(1000, 7000, 13_000, 19_000);
         // RocksDB opens slowly, and verifies its index blocks itself.
-        var indexAndFooter =
-                IntStream.range(content.length - (engine == StorageEngine.LEVELDB ? 160 : 0), content.length);
+        int from = content.length - (engine == StorageEngine.LEVELDB ? 160 : 0);
+        var indexAndFooter = IntStream.iterate(from, at -> at < content.length, at -> at + TestSize.of(3, 1));
         int failures = 0;
         for (int at : IntStream.concat(data, indexAndFooter).toArray()) {
             var corrupted = content.clone();
@@ -483,7 +485,7 @@ final class LevelDbBackendTest {
         var log = logOfThreeBatches();
         var content = Files.readAllBytes(log);
         int lastBatch = startOfLastBatch(content);
-        for (int bit = 0; bit < lastBatch * Byte.SIZE; bit++) {
+        for (int bit = 0; bit < lastBatch * Byte.SIZE; bit += TestSize.of(7, 1)) {
             var corrupted = content.clone();
             corrupted[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
             Files.write(log, corrupted);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.revision.KeyChange;
+import io.actd.testkit.TestSize;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the index with a sorted map for each revision. */
 class KeyIndexTest {
-    private static final int REVISIONS = 6_000;
+    private static final int REVISIONS = TestSize.of(3_000, 6_000);
     private static final int KEPT = 500;
     private static final ByteString VALUE = ByteString.copyFromUtf8("value");
 
@@ -111,7 +112,7 @@ class KeyIndexTest {
     void packing_keepsEveryKeyAndNumber(int sharedBytes) {
         var random = new Random(sharedBytes);
         var puts = new TreeMap<byte[], List<Number>>(Arrays::compareUnsigned);
-        for (long revision = 1L << 40; revision < (1L << 40) + 20_000; revision++) {
+        for (long revision = 1L << 40; revision < (1L << 40) + TestSize.of(5_000, 20_000); revision++) {
             int shared = random.nextInt(20) == 0 ? 0 : sharedBytes;
             var key = new byte[shared + 1 + random.nextInt(9)];
             for (int i = shared; i < key.length; i++) key[i] = (byte) (random.nextInt(3) - 1);
@@ -143,7 +144,7 @@ class KeyIndexTest {
     void loadedIndex_equalsTheWrittenOneAndAcceptsMoreKeys(int names) {
         var random = new Random(names);
         var builder = new IndexBuilder(200_000);
-        long end = 100_000;
+        long end = TestSize.of(30_000, 100_000);
         for (long revision = 2; revision < end; revision++) {
             var key = bytes(
                     random.nextInt(5) == 0
