@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.actdctl.lease.LockCommand;
 import io.actd.extensions.api.tool.RawArguments;
 import io.actd.node.Actd;
+import io.actd.testkit.Ports;
 import io.actd.testkit.SrvServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -25,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -227,7 +230,7 @@ class ActdctlTest {
     void discoverySrv_givesTheEndpointsToInspect() throws Exception {
         int port = URI.create(tool.endpoint()).getPort();
         try (var dns = new SrvServer("_etcd-client", List.of(port))) {
-            var elsewhere = new ActdctlRunner("127.0.0.1:1");
+            var elsewhere = new ActdctlRunner("127.0.0.1:" + Ports.free());
             var found = "http://localhost:" + port;
             assertTrue(elsewhere
                     .run("endpoint", "status", "-d", "example.org")
@@ -297,7 +300,8 @@ class ActdctlTest {
 
     @Test
     void top_countsByPrefix() {
-        for (int i = 0; i < 50; i++) tool.run("put", "top/a/" + i, "value");
+        var puts = IntStream.range(0, 50).mapToObj(i -> "put top/a/" + i + " value\n");
+        tool.runWith(puts.collect(Collectors.joining("", "\n", "\n\n")), "txn");
         tool.run("put", "top/b/c/d", "v");
         tool.run("put", "top/last", "");
         var lines =
@@ -509,7 +513,7 @@ class ActdctlTest {
 
     @Test
     void connectionErrors_includeAdvice() {
-        var nobody = new ActdctlRunner("127.0.0.1:1").run("get", "a", "--dial-timeout", "200ms");
+        var nobody = new ActdctlRunner("127.0.0.1:" + Ports.free()).run("get", "a", "--dial-timeout", "200ms");
         assertEquals(1, nobody.exitCode());
         assertTrue(nobody.err().contains("connection refused"), nobody.err());
         var secure =

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.cli.actdctl.ActdctlRunner.Result;
 import io.actd.node.Actd;
 import io.actd.testkit.Etcd;
+import io.actd.testkit.TestSize;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -133,8 +134,9 @@ class CommandLinesTest {
     void generatedLines_haveTheResultsOfEtcdctl() throws Exception {
         var etcdctl = Etcd.binary("etcdctl");
         var random = new Random(1);
+        int lines = TestSize.of(80, 400);
         int accepted = 0;
-        for (int i = 0; i < 400; i++) {
+        for (int i = 0; i < lines; i++) {
             var line = new Line(random);
             var builder = new ProcessBuilder(etcdctl).redirectError(ProcessBuilder.Redirect.DISCARD);
             builder.command().addAll(line.words);
@@ -151,7 +153,7 @@ class CommandLinesTest {
             assertEquals(expected, actual.out(), message);
             accepted++;
         }
-        assertTrue(accepted > 200, "only " + accepted + " lines were valid");
+        assertTrue(accepted > lines / 2, "only " + accepted + " lines were valid");
     }
 
     @Test

@@ -99,7 +99,7 @@ class TwoMembersTest {
     }
 
     @Test
-    void topClients_showsAllMembersAndThenThoseThatRemain() {
+    void oneOfTwoStops_topShowsTheOtherAndErrorsNameTheMissingOne() {
         var viaOne = new ActdctlRunner(url(m1));
         var all = viaOne.run("top", "--clients", "--once");
         assertEquals(0, all.exitCode(), all.err());
@@ -107,16 +107,17 @@ class TwoMembersTest {
                 "m1 +100% .* address:127.0.0.1", "db +100% .*", "m1 .*ms  address:127.0.0.1 Put k", "db .* Range k")) {
             assertTrue(all.out().lines().anyMatch(line -> line.matches(row)), all.out());
         }
+        var missing = "db (" + id("db") + ") at " + url(db) + " is unreachable\n";
         db.close();
         var rest = viaOne.run("top", "--clients", "--once", "-w", "json");
         assertEquals(1, rest.exitCode());
         assertTrue(rest.out().contains("{\"member\":\"db\",\"error\":\"cannot reach"), rest.out());
         assertTrue(rest.out().contains("{\"client\":\"address:127.0.0.1\",\"share\":1.0,"), rest.out());
+
+        assertErrorsWithoutQuorumName(missing);
     }
 
-    @Test
-    void noQuorum_namesTheMissingMember() {
-        var missing = "db (" + id("db") + ") at " + url(db) + " is unreachable\n";
+    private void assertErrorsWithoutQuorumName(String missing) {
         loseQuorum();
         var status = tool.run("cluster", "status");
         assertEquals(1, status.exitCode());
