@@ -5,15 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.testkit.Programs;
+import io.actd.testkit.TestSize;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code testing/lint/run} finds the faults of new files in each language, and leaves older files alone. */
 @Tag("slow")
@@ -36,20 +39,25 @@ class LintTest {
         assertEquals(0, commit.status(), commit.output());
     }
 
+    /** The small size has one fault for each linter. */
+    static List<Arguments> faults() {
+        var all = List.of(
+                Arguments.of("a_test.py", "import os", "F401"),
+                Arguments.of("script", "#!/usr/bin/env python3\nx: int = \"\"", "assignment"),
+                Arguments.of("new.js", "missing();", "no-undef"),
+                Arguments.of("script", "#!/bin/sh\nrm $1", "SC2086"),
+                Arguments.of("new.go", "package lint\n\nfunc unusedNew() {}", "unusedNew"),
+                Arguments.of("new.py", "import os", "F401"),
+                Arguments.of("new.py", "def untyped(x):\n    return x", "no-untyped-def"),
+                Arguments.of("script", "#!/usr/bin/env node\nmissing();", "no-undef"),
+                Arguments.of("new.go", "package lint\n\nvar New int = \"text\"", "typecheck"));
+        return TestSize.of(all.subList(0, 5), all);
+    }
+
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            new.py    | import os                             | F401
-            new.py    | def untyped(x):~    return x          | no-untyped-def
-            script    | #!/usr/bin/env python3~x: int = ""    | assignment
-            a_test.py | import os                             | F401
-            new.js    | missing();                            | no-undef
-            script    | #!/usr/bin/env node~missing();        | no-undef
-            script    | #!/bin/sh~rm $1                       | SC2086
-            new.go    | package lint~~func unusedNew() {}     | unusedNew
-            new.go    | package lint~~var New int = "text"    | typecheck
-            """)
+    @MethodSource("faults")
     void newFileWithAFault_fails(String name, String lines, String finding) throws Exception {
-        write(name, lines.replace('~', '\n') + "\n");
+        write(name, lines + "\n");
         var outcome = lint("HEAD");
         assertEquals(1, outcome.status(), outcome.output());
         assertTrue(outcome.output().contains(finding), outcome.output());

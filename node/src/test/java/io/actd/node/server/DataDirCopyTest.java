@@ -154,14 +154,17 @@ class DataDirCopyTest {
             MaintenanceGrpc.newBlockingStub(channel).defragment(DefragmentRequest.getDefaultInstance());
         }
 
-        /** Checks every revision that is not compacted, and returns the current one. */
+        /**
+         * Checks the revisions that are not compacted, and returns the current one. Each revision shows the last
+         * {@link #KEYS} puts, so the small size reads only one in that many.
+         */
         long verify() {
             return verifyUpTo(revision());
         }
 
         long verifyUpTo(long current) {
             try {
-                for (long revision = current; revision > 1; revision--) {
+                for (long revision = current; revision > 1; revision -= TestSize.of(KEYS, 1)) {
                     var expected = new TreeMap<Long, KeyValue>();
                     for (long put = Math.max(2, revision - KEYS + 1); put <= revision; put++) {
                         expected.put(put % KEYS, writtenAt(put));
@@ -255,7 +258,7 @@ class DataDirCopyTest {
             }
         }
         var stopped = Copy.of(flags);
-        for (int seed = 0; seed < Integer.getInteger("actd.seeds", TestSize.of(5, 16)); seed++) {
+        for (int seed = 0; seed < Integer.getInteger("actd.seeds", TestSize.of(3, 16)); seed++) {
             var random = new Random(seed);
             int first = random.nextInt(states.size() - 2);
             var copy = new Copy(new TreeMap<>());

@@ -22,17 +22,22 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -86,6 +91,20 @@ class SupervisionTest {
                 .toList();
     }
 
+    /** The small size draws two actors for each pair of outcomes. */
+    static List<Row> sample() throws IOException {
+        long seed = Long.getLong("actd.seed", new Random().nextLong());
+        System.out.println("new seed of SupervisionTest: -Dactd.seed=" + seed);
+        var rows = new ArrayList<>(table());
+        Collections.shuffle(rows, new Random(seed));
+        var byOutcomes = rows.stream()
+                .collect(Collectors.groupingBy(
+                        row -> row.once() + row.repeated(), LinkedHashMap::new, Collectors.toList()));
+        return byOutcomes.values().stream()
+                .flatMap(alike -> alike.stream().limit(TestSize.of(2, alike.size())))
+                .toList();
+    }
+
     private static String actorName(String className) {
         return CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, className).replaceFirst("^(leader|attribute)-", "");
     }
@@ -120,7 +139,7 @@ class SupervisionTest {
     }
 
     @ParameterizedTest
-    @MethodSource("table")
+    @MethodSource("sample")
     void actorFails_asTheTableSays(Row row, @TempDir Path dir) throws Exception {
         startWithAllActors(dir);
         var member = node.member();

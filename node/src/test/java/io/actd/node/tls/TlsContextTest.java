@@ -21,6 +21,7 @@ import io.netty.handler.ssl.OpenSslEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -56,6 +57,9 @@ class TlsContextTest {
     private static final TlsSettings.Protocol ANY =
             new TlsSettings.Protocol(List.of("TLSv1.2", "TLSv1.3"), List.of(), TlsSettings.Provider.BORINGSSL);
 
+    /** Shared, because it takes long to generate. */
+    private static final KeyPair RSA_KEYS = TestCa.keys("RSA", 2048);
+
     @TempDir
     Path directory;
 
@@ -66,6 +70,10 @@ class TlsContextTest {
         ca = new TestCa(directory, "ca.crt");
         ca.issue("server", "server", "127.0.0.1", "*.example.com");
         ca.issue("client", "alice", "alice.example.com");
+    }
+
+    private static KeyPair keys(String algorithm, int bits) {
+        return algorithm.equals("RSA") && bits == 2048 ? RSA_KEYS : TestCa.keys(algorithm, bits);
     }
 
     private Optional<TlsSettings.KeyFiles> files(String name) {
@@ -207,7 +215,7 @@ class TlsContextTest {
     @CsvSource({"RSA,2048,true", "RSA,2048,false", "EC,384,true", "EC,384,false", "Ed25519,0,true"})
     @Tag("slow")
     void keysOfAllKinds_areRead(String algorithm, int bits, boolean pkcs8) throws Exception {
-        ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8, "127.0.0.1");
+        ca.issue("kind", "kind", Duration.ofDays(1), keys(algorithm, bits), pkcs8, "127.0.0.1");
         var client = new TlsContext(settings("client"));
         handshake(client.client("127.0.0.1", 1), new TlsContext(settings("kind")).server());
     }
@@ -219,7 +227,7 @@ class TlsContextTest {
     @ParameterizedTest
     @CsvSource({"RSA,2048,true", "EC,384,true", "EC,521,false", "Ed25519,0,false"})
     void clientPort_usesOpenSslForTheKeysThatItSupports(String algorithm, int bits, boolean openSsl) throws Exception {
-        ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true, "127.0.0.1");
+        ca.issue("kind", "kind", Duration.ofDays(1), keys(algorithm, bits), true, "127.0.0.1");
         var client = new TlsContext(settings("client"));
         var server = new TlsContext(settings("kind"));
         assertEquals(openSsl, clientPort(server) instanceof OpenSslEngine);
@@ -236,7 +244,7 @@ class TlsContextTest {
     @CsvSource({"Ed25519,0,TLSv1.2", "Ed25519,0,TLSv1.3", "EC,521,TLSv1.2", "EC,521,TLSv1.3"})
     void clientKeyOfAnotherTypeThanItsCa_isAcceptedByDefault(String algorithm, int bits, String version)
             throws Exception {
-        ca.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true);
+        ca.issue("kind", "kind", Duration.ofDays(1), keys(algorithm, bits), true);
         var member = open(settings("server").trust(), version, TlsSettings.Provider.AUTO);
         for (var engine : List.of(clientPort(member), member.server())) {
             handshake(new TlsContext(settings("kind")).client("127.0.0.1", 1), engine);
@@ -340,7 +348,7 @@ class TlsContextTest {
                 .withExtensions(
                         extension,
                         TestCa.extendedKeyUsage(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth));
-        for (var keys : List.of(TestCa.keys("RSA", 2048), TestCa.keys("EC", 256))) {
+        for (var keys : List.of(RSA_KEYS, TestCa.keys("EC", 256))) {
             sub.issue("server", "server", Duration.ofDays(1), keys, true, "127.0.0.1");
             write("server.crt", pem("server", "sub"));
             var other = new TlsContext(settings("server"));
