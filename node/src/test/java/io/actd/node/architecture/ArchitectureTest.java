@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.graph.GraphBuilder;
 import com.google.common.graph.Graphs;
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -38,10 +39,15 @@ import org.junit.jupiter.api.Test;
 
 /** The dependency rules of ARCHITECTURE.md and the conventions of CONTRIBUTING.md. */
 class ArchitectureTest {
-    private static final JavaClasses SERVER = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("testkit") && !location.contains("-tests.jar"))
-            .importPackages("io.actd");
+    /** The rules need only the names of the libraries' classes. A builder of protobuf repeats its message's types. */
+    private static final JavaClasses SERVER = ArchConfiguration.withThreadLocalScope(configuration -> {
+        configuration.setResolveMissingDependenciesFromClassPath(false);
+        return new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("testkit") && !location.contains("-tests.jar"))
+                .withImportOption(location -> !location.contains("io/actd/protocol/") || !location.contains("Builder"))
+                .importPackages("io.actd");
+    });
 
     private static final String RAFT = "io.actd.raft..";
     private static final String PERSISTENCE = "io.actd.persistence..";
