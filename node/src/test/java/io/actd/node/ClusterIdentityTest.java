@@ -42,14 +42,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Member 0 bootstraps a cluster alone, which then grows. No restart may create a second incarnation of that cluster
  * (docs/operations/lost-disks.md).
  */
-@Execution(ExecutionMode.CONCURRENT)
 class ClusterIdentityTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

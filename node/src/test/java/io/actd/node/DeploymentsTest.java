@@ -28,8 +28,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Starts members with the settings that Kubernetes distributions generate for etcd (spec OP-120). A resource in
  * {@code deployments} is a configuration file, or has one flag or environment variable per line.
  */
-@Execution(ExecutionMode.CONCURRENT)
 class DeploymentsTest {
     private final List<String> args = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();

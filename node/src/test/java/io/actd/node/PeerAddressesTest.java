@@ -52,13 +52,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members find each other by member ID and membership, in the address set-ups that etcd supports. */
-@Execution(ExecutionMode.CONCURRENT)
 class PeerAddressesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -131,7 +128,7 @@ class PeerAddressesTest {
     @Tag("slow")
     void aliasedProxiedAndDeadPeerUrls_clusterServes() throws Exception {
         try (var proxy = new TcpProxy(url("http", 1))) {
-            configure("http://localhost:" + ports[0], "http://127.0.0.1:" + Ports.free() + "," + proxy.url());
+            configure("http://localhost:" + ports[0], "http://127.0.0.1:1," + proxy.url());
             flags(0).put("initial-advertise-peer-urls", url("http", 0));
             flags(1).put("listen-peer-urls", url("http", 1));
             start(0, 1);

@@ -16,8 +16,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,16 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** From the files of every release, this build serves what that release has served from them. */
 @ParameterizedClass
-@MethodSource("releases")
-@Execution(ExecutionMode.CONCURRENT)
+@MethodSource("io.actd.testkit.ReleaseFixture#all")
 class EveryReleaseTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -51,14 +46,6 @@ class EveryReleaseTest {
     private JsonNode served;
     private String endpoint;
     private String token;
-
-    /** Returns the latest release, from which users upgrade, and one of the earlier ones. */
-    static List<ReleaseFixture> releases() throws IOException {
-        var all = ReleaseFixture.all();
-        var releases = new ArrayList<>(Rotation.oneOf(all.subList(0, all.size() - 1)));
-        releases.add(all.getLast());
-        return releases;
-    }
 
     @BeforeEach
     void unpack() throws IOException {

@@ -26,13 +26,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import picocli.CommandLine;
 
 /** What only actd stores, after the restore of a snapshot or a continuous backup. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class RestoredExtensionsTest {
     @TempDir
     Path directory;

@@ -28,12 +28,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Each job from end to end, as a user who has only its right. Each host is a cluster of its own. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class RightsJobsTest {
     @TempDir
     Path dir;

@@ -39,15 +39,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * A member whose store does not keep up serves what it can, and reports its problem (docs/operations/slow-members.md).
  */
 @Tag("slow")
 @Timeout(300)
-@Execution(ExecutionMode.CONCURRENT)
 class DegradedMemberTest {
     private static final String APPLIER = "actor-applier";
     private static final String FLUSH = "backend-before-flush";

@@ -62,13 +62,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Permissions, the audit log, alarms, and what a rejected call leaves behind. */
-@Execution(ExecutionMode.CONCURRENT)
 class AdmissionConformanceTest {
     /** What succeeds without credentials. */
     private static final Set<Class<?>> FOR_ANYBODY =

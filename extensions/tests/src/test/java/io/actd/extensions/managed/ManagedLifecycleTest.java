@@ -51,8 +51,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Starts, removes and moves members with managed membership and peer TLS. Member m0 is the only initial one unless a
@@ -60,7 +58,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Tag("slow")
 @Timeout(300)
-@Execution(ExecutionMode.CONCURRENT)
 class ManagedLifecycleTest {
     @TempDir
     Path dir;
@@ -81,18 +78,15 @@ class ManagedLifecycleTest {
         common.put("initial-members", "m0");
         common.put("discovery-peer-urls", url(0) + "," + url(1) + "," + url(2));
         common.put("listen-client-urls", "http://127.0.0.1:0");
+        common.put("election-timeout", "500");
     }
 
     @AfterEach
     void stop() {
         threads.shutdownNow();
         threads.close();
-        stopAll(started);
-    }
-
-    private static void stopAll(List<Node> nodes) {
         try (var stops = Executors.newCachedThreadPool()) {
-            nodes.forEach(node -> stops.execute(node::stop));
+            started.forEach(node -> stops.execute(node::stop));
         }
     }
 
@@ -180,7 +174,7 @@ class ManagedLifecycleTest {
                     Files.createDirectories(dir.resolve("m" + i + "/member")).resolve("wal"),
                     "m0");
         }
-        stopAll(startAll(0, 1, 2));
+        startAll(0, 1, 2).parallelStream().forEach(Node::stop);
 
         // The voter m2 stays down, m1 takes its address, and m0 moves to one that no flag names.
         var first = threads.submit(() -> start(0, "listen-peer-urls", url(3)));

@@ -71,15 +71,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole members, whose clients have the tokens of a {@link TestIssuer}. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class OidcMemberTest {
     private static final String OK = "OK";
     private static final String DENIED = "PERMISSION_DENIED " + EtcdError.PERMISSION_DENIED.text();

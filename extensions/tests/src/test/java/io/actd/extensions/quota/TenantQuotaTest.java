@@ -69,12 +69,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** One tenant exceeds each of its limits, beside another. Both have a quota of 10 keys and 1 MB. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class TenantQuotaTest {
     private static final String EXCEEDED = "RESOURCE_EXHAUSTED actd: quota exceeded: ";
     private static final String HISTORY = EXCEEDED + "prefix \"ann/\" is limited to \\d+ bytes of history.*";

@@ -20,11 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Three members, of which the last has health checks off. */
-@Execution(ExecutionMode.CONCURRENT)
 class LeaderChangeTest {
     private final List<CheckedMember> members = new ArrayList<>();
 

@@ -39,8 +39,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.SimpleResolver;
@@ -50,7 +48,6 @@ import org.xbill.DNS.Type;
  * Whatever clients put under the prefixes that a member follows, it keeps checking and publishing with 128 MiB of heap.
  */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class SmallHeapTest {
     private static final String CHECKS = "/health/checks/";
     private static final String COREDNS = "/skydns/internal/actd/";

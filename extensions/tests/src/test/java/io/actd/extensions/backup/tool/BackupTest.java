@@ -17,7 +17,6 @@ import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
 import io.actd.node.Actd;
 import io.actd.testkit.Etcd;
-import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -36,12 +35,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A continuous backup of a real member, and members that start from it. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class BackupTest {
     @TempDir
     Path directory;
@@ -57,7 +53,7 @@ class BackupTest {
     @BeforeEach
     void start() throws Exception {
         peerUrl = TestServer.peerUrl();
-        server = TestServer.start(directory.resolve("member"), "http://127.0.0.1:" + Ports.free(), peerUrl);
+        server = TestServer.start(directory.resolve("member"), "http://127.0.0.1:0", peerUrl);
         tool = new ActdctlRunner(server.clientUrls().getFirst());
     }
 

@@ -37,12 +37,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Encrypted snapshots and backups of a real member. No writer gets a private key. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class EncryptedBackupTest {
     private static final String SECRET = "Qz7-secret-value";
 

@@ -1,5 +1,6 @@
 package io.actd.extensions.backup.tool;
 
+import static io.actd.cli.actdutl.ActdutlRunner.actdutl;
 import static io.actd.extensions.backup.tool.BackupTest.keyValues;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,7 +11,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.cli.actdctl.Actdctl;
 import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.cli.actdctl.TestServer;
-import io.actd.cli.actdutl.ActdutlRunner;
 import io.actd.extensions.backup.files.Backup;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.RetentionPolicy;
@@ -45,27 +45,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.parallel.ResourceLockTarget;
-import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Backups of a real member to real S3 servers (k3s#2838). System properties name the server, so only the tests that use
- * the shared one run in parallel.
- */
+/** Backups of a real member to real S3 servers (k3s#2838). */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
-@ResourceLock(value = Resources.SYSTEM_PROPERTIES, mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
 class S3BackupTest {
     private static final long LARGE = 1 << 30;
-
-    /** Is held while an S3 client is created, because the endpoint is briefly a proxy for each {@link Run}. */
-    private static final Object ENDPOINT = new Object();
 
     /** The tests share this server, each with a prefix of its own. */
     private static S3Server minio;
@@ -100,9 +86,7 @@ class S3BackupTest {
 
     private void start(Kind kind) throws Exception {
         s3 = kind == Kind.MINIO ? minio : closeLater(new S3Server(kind, directory.resolve("s3")));
-        synchronized (ENDPOINT) {
-            S3Server.configure(s3.url(), S3Server.USER);
-        }
+        S3Server.configure(s3.url(), S3Server.USER);
         proxy = closeLater(new TcpProxy(s3.url()));
         tool = new ActdctlRunner(closeLater(TestServer.start(directory.resolve("member")))
                 .clientUrls()
@@ -122,7 +106,6 @@ class S3BackupTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    @ResourceLock(Resources.SYSTEM_PROPERTIES)
     void backupContinuedOnANewMachine_restoreEqualsTheSource(Kind kind) throws Exception {
         start(kind);
         put();
@@ -266,7 +249,6 @@ class S3BackupTest {
     }
 
     @Test
-    @ResourceLock(Resources.SYSTEM_PROPERTIES)
     void secondWriter_takesOverUnlessItHasAnotherCluster() throws Exception {
         start(Kind.RCLONE); // ignores If-None-Match
         var first = new Run("first");
@@ -314,7 +296,6 @@ class S3BackupTest {
         var builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Actdctl.class.getName(),
@@ -368,11 +349,9 @@ class S3BackupTest {
         }
 
         Run(String spoolName, long spoolBytes, Duration snapshotEvery, RetentionPolicy retention) throws Exception {
-            synchronized (ENDPOINT) {
-                S3Server.configure(proxy.url(), S3Server.USER);
-                spool = new Spool(url, directory.resolve(spoolName), log::add);
-                S3Server.configure(s3.url(), S3Server.USER);
-            }
+            S3Server.configure(proxy.url(), S3Server.USER);
+            spool = new Spool(url, directory.resolve(spoolName), log::add);
+            S3Server.configure(s3.url(), S3Server.USER);
             var settings = new RpcClient.Settings(
                     List.of(URI.create(memberProxy.url())),
                     new TlsOptions(null, null, null, false),
@@ -438,26 +417,14 @@ class S3BackupTest {
         assertEquals(0, tool.run("compaction", Long.toString(revision)).exitCode());
     }
 
-    private Backup openBackup() throws IOException {
-        synchronized (ENDPOINT) {
-            return Backup.open(url, log::add);
-        }
-    }
-
-    private static String actdutl(Object... args) {
-        synchronized (ENDPOINT) {
-            return ActdutlRunner.actdutl(args);
-        }
-    }
-
     private List<BackupSeries> series() throws IOException {
-        try (var backup = openBackup()) {
+        try (var backup = Backup.open(url, log::add)) {
             return backup.series();
         }
     }
 
     private boolean isUploaded() throws IOException {
-        try (var backup = openBackup()) {
+        try (var backup = Backup.open(url, log::add)) {
             return hasLastWrite(backup);
         }
     }
@@ -493,13 +460,11 @@ class S3BackupTest {
     }
 
     private void assertRunFails(ActdctlRunner cluster, String destination, String error) {
-        synchronized (ENDPOINT) {
-            var result = assertTimeoutPreemptively(
-                    Duration.ofMinutes(1),
-                    () -> cluster.run("backup", "run", destination, "--spool-dir=" + directory.resolve("refused")));
-            assertContains(error, result.err());
-            assertEquals(1, result.exitCode());
-        }
+        var result = assertTimeoutPreemptively(
+                Duration.ofMinutes(1),
+                () -> cluster.run("backup", "run", destination, "--spool-dir=" + directory.resolve("refused")));
+        assertContains(error, result.err());
+        assertEquals(1, result.exitCode());
     }
 
     private static void assertContains(String expected, String text) {
@@ -511,7 +476,7 @@ class S3BackupTest {
     }
 
     private void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofMinutes(3).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (!condition.call()) {
             assertTrue(System.nanoTime() < deadline, log::toString);
             TimeUnit.MILLISECONDS.sleep(200);

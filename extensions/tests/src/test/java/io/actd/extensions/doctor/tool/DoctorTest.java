@@ -60,15 +60,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Produces each incident that doctor knows in real members, runs the advised commands, and checks that they help. Where
  * the advice is in prose, or its command would change the machine, the test removes the cause itself.
  */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class DoctorTest {
     @TempDir
     Path dir;

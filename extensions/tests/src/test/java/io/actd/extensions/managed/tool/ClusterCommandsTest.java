@@ -34,12 +34,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** An operator's commands on a managed cluster of the voters m1 to m3 and the replica m4. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class ClusterCommandsTest {
     private static final List<String> NAMES = List.of("m1", "m2", "m3", "m4");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -67,7 +64,7 @@ class ClusterCommandsTest {
 
     @Test
     void etcdsMemberCommands_failOrDrain() throws Exception {
-        assertFails("m1", "member add m5 --peer-urls " + TestServer.peerUrl(), "the membership is managed");
+        assertFails("m1", "member add m5 --peer-urls http://127.0.0.1:1", "the membership is managed");
         assertFails("m4", "member promote m4", "the membership is managed");
         assertFails("m1", "member remove abc", "member not found");
         var leader = NAMES.stream()
@@ -89,7 +86,7 @@ class ClusterCommandsTest {
         run("m1", "cluster drain --cancel m4");
         // As in etcd, this fails until the voters have been connected for five seconds.
         var added = await(
-                        () -> attempt("m2", "member add m5 --learner --peer-urls " + TestServer.peerUrl())
+                        () -> attempt("m2", "member add m5 --learner --peer-urls http://127.0.0.1:1")
                                 .out(),
                         "added")
                 .split(" +", 3)[1];

@@ -46,8 +46,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -55,7 +53,6 @@ import org.slf4j.LoggerFactory;
  * {@code multijvm.standby} have the faults of real processes.
  */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class StandbyCommandsTest {
     private static final String AFTER_RENAME = "standby-reset-after-rename";
 
@@ -412,11 +409,8 @@ class StandbyCommandsTest {
                 putMany(isLarge ? 3500 : 2100, 10);
                 standby.start().node();
                 awaitEqualContents(standby);
-                // The standbys of other tests have the same logger.
-                var snapshotRead = "reads them from a snapshot of " + source.clientUrl;
-                assertEquals(
-                        isLarge,
-                        log.list.stream().anyMatch(event -> event.getFormattedMessage().contains(snapshotRead)));
+                assertEquals(isLarge, log.list.stream().anyMatch(event -> event.getMessage()
+                        .contains("reads them from a snapshot")));
             }
         } finally {
             logger.setLevel(null);
@@ -427,14 +421,10 @@ class StandbyCommandsTest {
     private void putMany(int revisions, int valueBytes) {
         var value = ByteString.copyFrom(new byte[valueBytes]);
         try (var client = connect(source)) {
-            client.callMany(
-                    KVGrpc.getPutMethod(),
-                    i -> PutRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8(valueBytes + "/" + i % 100))
-                            .setValue(value)
-                            .build(),
-                    revisions,
-                    8);
+            for (int i = 0; i < revisions; i++) {
+                var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(valueBytes + "/" + i % 100));
+                client.call(KVGrpc.getPutMethod(), put.setValue(value).build());
+            }
         }
     }
 

@@ -8,7 +8,6 @@ import io.actd.cli.actdctl.Actdctl;
 import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.cli.actdctl.TestServer;
 import io.actd.node.Actd;
-import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class TerminalTest {
     private static final String CLEAR = "\u001b[H\u001b[J";
     private static final String MAIN_SCREEN = "\u001b[?1049l";
@@ -102,7 +98,7 @@ class TerminalTest {
 
     @Test
     void failedTop_printsTheErrorOnTheRestoredScreen() throws Exception {
-        top("--dial-timeout 1ms --endpoints 127.0.0.1:" + Ports.free());
+        top("--endpoints 127.0.0.1:1 --dial-timeout 1ms");
         readUntil(MAIN_SCREEN);
         readUntil("Error: cannot reach");
         readUntil("restored, status 1");
