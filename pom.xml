@@ -359,6 +359,11 @@
             <groupId>org.apache.pekko</groupId>
             <artifactId>pekko-http-cors_${scala.binary.version}</artifactId>
           </exclusion>
+          <!-- Only the gRPC client of Pekko uses this second copy of Netty. -->
+          <exclusion>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-netty-shaded</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
       <dependency>
@@ -521,7 +526,7 @@
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
-        <artifactId>grpc-netty-shaded</artifactId>
+        <artifactId>grpc-netty</artifactId>
         <version>${grpc.java.version}</version>
       </dependency>
       <dependency>

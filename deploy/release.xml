@@ -3,7 +3,6 @@
 <project name="release">
   <property name="name" value="actd-${project.version}"/>
   <property name="prefix" location="${release.directory}/${name}"/>
-  <property name="grpc.jar" value="grpc-netty-shaded-${grpc.java.version}.jar"/>
   <property name="lz4.jar" value="lz4-java-${lz4.version}.jar"/>
   <property name="rocksdb.jar" value="rocksdbjni-${rocksdb.version}.jar"/>
 
@@ -42,13 +41,6 @@
         <zipfileset src="target/all-platforms/lib/${lz4.jar}" excludes="**/liblz4-java.*"/>
         <zipfileset src="target/all-platforms/lib/${lz4.jar}" includes="**/@{lz4}/liblz4-java.*"/>
       </dated-zip>
-      <dated-zip destfile="target/@{platform}/lib/actd/lib/${grpc.jar}">
-        <zipfileset src="target/all-platforms/lib/${grpc.jar}" excludes="META-INF/native/**"/>
-        <restrict>
-          <zipfileset src="target/all-platforms/lib/${grpc.jar}" includes="META-INF/native/*_@{arch}.*"/>
-          <name name="*.${suffix.@{os}}"/>
-        </restrict>
-      </dated-zip>
       <bill-of-materials file="target/@{platform}/bom.json" directories="target/@{platform}"/>
       <set-time><fileset dir="target/@{platform}"/></set-time>
       <tar destfile="${prefix}-@{platform}.tar.gz" compression="gzip" longfile="gnu">
@@ -75,14 +67,14 @@
                    match="^(version|appVersion): .*" replace='\1: "${project.version}"'/>
     <delete dir="target/all-platforms"/>
     <move todir="target/all-platforms">
-      <fileset dir="target/stage/lib/actd" includes="native/* lib/${grpc.jar} lib/${lz4.jar} lib/${rocksdb.jar} lib/leveldbjni-linux64-* lib/*-boringssl-static-*"/>
+      <fileset dir="target/stage/lib/actd" includes="native/* lib/${lz4.jar} lib/${rocksdb.jar} lib/leveldbjni-linux64-* lib/*-boringssl-static-* lib/*-native-epoll-*"/>
     </move>
     <!-- The launchers load the storage engines from lib/actd/native, not from jars. -->
     <dated-zip destfile="target/stage/lib/actd/lib/${rocksdb.jar}">
       <zipfileset src="target/all-platforms/lib/${rocksdb.jar}" excludes="librocksdbjni-*"/>
     </dated-zip>
-    <!-- The tools use the BoringSSL in the jar of gRPC. -->
-    <replaceregexp file="target/stage/lib/tools/shared-jars" flags="g" match=".*(leveldbjni-linux64|boringssl-static)-.*\n" replace=""/>
+    <!-- The tools use no native library from these jars. -->
+    <replaceregexp file="target/stage/lib/tools/shared-jars" flags="g" match=".*(leveldbjni-linux64|boringssl-static|native-epoll)-.*\n" replace=""/>
     <mkdir dir="target/${name}"/> <!-- without an entry, the top directory of an archive would get its mode from the umask -->
     <set-time><fileset dir="target" includes="${name} stage/**"/></set-time>
     <!-- For Jib. -->

@@ -39,7 +39,7 @@
     <!-- The transport of the blocking client. -->
     <dependency>
       <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
+      <artifactId>grpc-netty</artifactId>
     </dependency>
     <!-- Reads and writes the JSON of the gateway. -->
     <dependency>

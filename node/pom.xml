@@ -62,6 +62,23 @@
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
     </dependency>
+    <!-- The datagram socket of systemd. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
     <!-- The runtime of Pekko gRPC brings the others. -->
     <dependency>
       <groupId>io.grpc</groupId>
@@ -155,7 +172,7 @@
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
+      <artifactId>grpc-netty</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -237,7 +254,7 @@
               <outputDirectory>${dist}/native</outputDirectory>
               <!-- A marker makes Maven skip the unpacking, so a rebuild must delete it together with the files. -->
               <markersDirectory>${dist}/markers</markersDirectory>
-              <includeArtifactIds>leveldbjni-linux64,rocksdbjni,lz4-java,grpc-netty-shaded</includeArtifactIds>
+              <includeArtifactIds>leveldbjni-linux64,rocksdbjni,lz4-java,netty-transport-native-epoll</includeArtifactIds>
               <includes>**/libleveldbjni.so,librocksdbjni-linux64*,librocksdbjni-linux-aarch64*,librocksdbjni-osx-*,**/*_native_epoll_*.so,**/linux/${os.arch}/liblz4-java.so,**/darwin/${os.arch}/liblz4-java.dylib</includes>
               <fileMappers>
                 <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>

@@ -37,7 +37,7 @@
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
+      <artifactId>grpc-netty</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -89,7 +89,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- Applications have their own versions of gRPC, protobuf and Guava, so those of the client are moved into its package. -->
+        <!-- Applications have their own versions of gRPC, Netty, protobuf and Guava, so those of the client are moved into its package. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
@@ -123,6 +123,10 @@
                   <shadedPattern>io.actd.client.shaded.grpc</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>io.netty</pattern>
+                  <shadedPattern>io.actd.client.shaded.io.netty</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.perfmark</pattern>
                   <shadedPattern>io.actd.client.shaded.perfmark</shadedPattern>
                 </relocation>
@@ -142,7 +146,8 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <exclude>META-INF/native/**</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/versions/**</exclude>

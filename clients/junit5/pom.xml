@@ -75,7 +75,7 @@
                 <delete dir="${bundle}"/>
                 <!-- The fixed flags of these members enable neither TLS nor a feature that calls other gRPC servers. -->
                 <copy todir="${bundle}">
-                  <fileset dir="${lib}" excludes="*-boringssl-static-* grpc-netty-shaded-* lz4-java-* rocksdbjni-*" includes="*.jar"/>
+                  <fileset dir="${lib}" excludes="*-boringssl-static-* *-epoll-* grpc-netty-* lz4-java-* rocksdbjni-*" includes="*.jar"/>
                 </copy>
                 <!-- Linux with glibc on x86-64 uses LevelDB. On the remaining platforms, the user adds the complete jar. -->
                 <zip destfile="${bundle}/rocksdbjni-${rocksdb.version}.jar" modificationtime="01/01/2000 12:00 PM">

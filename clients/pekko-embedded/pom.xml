@@ -22,15 +22,20 @@
     <dependency>
       <groupId>io.actd</groupId>
       <artifactId>actd-node</artifactId>
-      <!-- ConsumerIT limits the size of what an application gets. A member that needs one of the first two says so at its start. -->
+      <!-- ConsumerIT limits the size of what an application gets. A member that needs the first one says so at its start. -->
       <exclusions>
         <exclusion>
           <groupId>org.rocksdb</groupId>
           <artifactId>rocksdbjni</artifactId>
         </exclusion>
+        <!-- Only a member that is a process of its own notifies systemd. -->
         <exclusion>
-          <groupId>io.grpc</groupId>
-          <artifactId>grpc-netty-shaded</artifactId>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-transport-classes-epoll</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-transport-native-epoll</artifactId>
         </exclusion>
         <!-- By default, a member that requires client certificates uses the JDK's TLS anyway. -->
         <exclusion>

@@ -40,8 +40,7 @@ run() {
     heap="-XX:+UseSerialGC -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops"
 
     # The tools need neither Netty's JFR events and native transport, nor picocli's support for java.sql, java.time and Groovy.
-    unused="-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false -Dio.grpc.netty.shaded.io.netty.transport.noNative=true"
-    unused="$unused -Dio.netty.jfr.enabled=false"
+    unused="-Dio.netty.jfr.enabled=false -Dio.netty.transport.noNative=true"
     unused="$unused -Dpicocli.converters.excludes=java.sql.+,java.time.+ -Dpicocli.disable.closures=true"
 
     # shellcheck disable=SC2086

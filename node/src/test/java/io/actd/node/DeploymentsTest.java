@@ -16,7 +16,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
 import io.grpc.TlsChannelCredentials;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -59,7 +59,7 @@ public record TlsErrors(String caOption, String identityOption) {
 
     /** Returns whether the other side has sent something else than TLS. */
     public static boolean isPlaintext(Throwable cause) {
-        // By name, because each client has its own shaded Netty.
+        // By name, because this module has no Netty.
         return cause.getClass().getName().endsWith(".NotSslRecordException");
     }
 

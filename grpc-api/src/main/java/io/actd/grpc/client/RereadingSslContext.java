@@ -1,7 +1,7 @@
 package io.actd.grpc.client;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -65,7 +65,7 @@ final class RereadingSslContext extends SslContext {
 
     @Override
     @SuppressWarnings("deprecation") // abstract in SslContext
-    public io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
+    public io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
         return context.applicationProtocolNegotiator();
     }
 }

@@ -19,7 +19,7 @@ import java.time.Duration;
 
 /**
  * Opens connections to the endpoints of {@link Channels} for what grpc-java cannot do: calls over HTTP/1.1, and reading
- * a message in parts. It is a class of its own, so that an ordinary call does not load a second Netty.
+ * a message in parts.
  */
 public final class Sockets {
     /** The thread of all these connections. */

@@ -6,13 +6,13 @@ import io.actd.protocol.ServerNames;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.TlsException;
 import io.actd.protocol.x509.CaTrustManager;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.handler.ssl.DelegatingSslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.DelegatingSslContext;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,17 +40,10 @@ public record TlsOptions(
         }
     }
 
-    /**
-     * Sends the name of the server. Only {@link #wrap} mentions this type, so that the JVM can verify the options
-     * without gRPC's transport. An embedded member that was once a standby has options, but may lack that library.
-     */
+    /** Sends the name of the server. */
     private static final class ServerNameContext extends DelegatingSslContext {
         private ServerNameContext(SslContext context) {
             super(context);
-        }
-
-        static SslContext wrap(SslContext context) {
-            return new ServerNameContext(context);
         }
 
         @Override
@@ -66,7 +59,7 @@ public record TlsOptions(
      * @throws KeyMismatchException if the key does not belong to the certificate
      */
     public SslContext context() throws IOException {
-        return ServerNameContext.wrap(
+        return new ServerNameContext(
                 GrpcSslContexts.configure(builder(), SslProvider.JDK).build());
     }
 
@@ -79,7 +72,7 @@ public record TlsOptions(
     SSLEngine engine(String host, int port, Sockets.Protocol protocol) throws IOException {
         var context = protocol == Sockets.Protocol.HTTP_2
                 ? context()
-                : ServerNameContext.wrap(builder().build());
+                : new ServerNameContext(builder().build());
         var engine = context.newEngine(ByteBufAllocator.DEFAULT, host, port);
         var parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");

@@ -38,10 +38,6 @@ final class ClassPath {
             Gradle: implementation(enforcedPlatform("io.netty:netty-bom:%1$s"))
             sbt: libraryDependencies += "io.netty" %% "netty-all" %% "%1$s\"""".formatted(NETTY_VERSION);
 
-    /** The flags that make a member call other gRPC servers, unless they are empty. */
-    private static final List<String> GRPC_CLIENT_FLAGS =
-            List.of("discovery-endpoints", "health-check-networks", "standby-of");
-
     private ClassPath() {}
 
     /**
@@ -53,11 +49,6 @@ final class ClassPath {
         checkNetty();
         var rocksDbUser = rocksDbUser(config);
         if (rocksDbUser.isPresent()) Library.ROCKSDB.require(rocksDbUser.get());
-        var flags = config.flags();
-        if (flags.bool("enable-distributed-tracing")) Library.GRPC_TRANSPORT.require("--enable-distributed-tracing");
-        for (var flag : GRPC_CLIENT_FLAGS) {
-            if (flags.isDeclared(flag) && !flags.text(flag).isEmpty()) Library.GRPC_TRANSPORT.require("--" + flag);
-        }
         if (!config.urls().management().isEmpty()) Library.CLUSTER_HTTP.require("--listen-management-urls");
     }
 

@@ -3,7 +3,6 @@ package io.actd.node.server;
 /** A library that only some members need, and that an application which embeds a member may have to add. */
 enum Library {
     ROCKSDB("org.rocksdb", "rocksdbjni", "11.14.0", "org.rocksdb.RocksDB"),
-    GRPC_TRANSPORT("io.grpc", "grpc-netty-shaded", "1.86.0", "io.grpc.netty.shaded.io.grpc.netty.NegotiationType"),
     CLUSTER_HTTP(
             "org.apache.pekko",
             "pekko-management-cluster-http_2.13",

@@ -13,7 +13,6 @@ import io.actd.testkit.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -28,13 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Starts members without the optional libraries. {@code ConsumerIT} follows the remedies with Maven. */
 class ClassPathTest {
     private static final Pattern OPTIONAL_JAR =
-            Pattern.compile("(rocksdbjni-|grpc-netty-shaded-|pekko-management-cluster-http_).*");
+            Pattern.compile("(rocksdbjni-|pekko-management-cluster-http_).*");
 
     @AutoClose
     private static final URLClassLoader INCOMPLETE = withoutOptionalLibraries();
@@ -84,28 +81,6 @@ class ClassPathTest {
 
     @Tag("slow")
     @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "RocksDB would be missed first")
-    @ParameterizedTest
-    @CsvSource({
-        "enable-distributed-tracing, true",
-        "health-check-networks, 127.0.0.1/32",
-        "standby-of, URL",
-        "discovery-endpoints, URL"
-    })
-    void flagNeedsTheMissingGrpcTransport_startFailsWithTheRemedy(String flag, String value) throws Exception {
-        flags.put(flag, value.replace("URL", unusedUrl));
-        if (flag.equals("enable-distributed-tracing")) {
-            flags.put("distributed-tracing-address", URI.create(unusedUrl).getAuthority());
-        } else if (flag.equals("discovery-endpoints")) {
-            flags.remove("initial-cluster");
-            flags.put("discovery-token", "token");
-        }
-        var message = refusal();
-        assertTrue(message.startsWith("--" + flag + " needs a library"), message);
-        assertHasRemedyOfTheGuide(message, "grpc-netty-shaded");
-    }
-
-    @Tag("slow")
-    @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "RocksDB would be missed first")
     @Test
     void managementUrlsWithoutTheirLibrary_startFailsWithTheRemedy() throws Exception {
         flags.put("listen-management-urls", unusedUrl);
@@ -141,7 +116,6 @@ class ClassPathTest {
         var versions = Map.of(
                 "netty.version", ClassPath.NETTY_VERSION,
                 "rocksdb.version", Library.ROCKSDB.version(),
-                "grpc.java.version", Library.GRPC_TRANSPORT.version(),
                 "pekko.management.version", Library.CLUSTER_HTTP.version());
         versions.forEach((property, version) -> assertTrue(
                 pom.contains("<" + property + ">" + version + "<"), property + " in pom.xml is not " + version));

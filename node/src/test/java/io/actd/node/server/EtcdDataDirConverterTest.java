@@ -21,7 +21,7 @@ import io.actd.testkit.LogLines;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.OldEtcd;
 import io.actd.testkit.Ports;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;

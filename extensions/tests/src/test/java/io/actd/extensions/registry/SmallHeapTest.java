@@ -18,7 +18,7 @@ import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
 import io.actd.testkit.TestSize;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
