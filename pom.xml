@@ -124,8 +124,8 @@
     <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
     <!-- The JVM's default. bin/actd lowers it for the sake of the second compiler. -->
     <test.member.args>-XX:Tier3InvocationThreshold=200</test.member.args>
-    <!-- JVMs of tests spend much of their time on touching new memory. -->
-    <test.startup.args>-XX:+UseTransparentHugePages</test.startup.args>
+    <!-- JVMs of tests spend much of their time on touching new memory. By default, they also collect the whole heap whenever their classes or code grow. -->
+    <test.startup.args>-XX:+UseTransparentHugePages -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m</test.startup.args>
     <!-- Pekko's test kit waits 3 to 10 seconds by default, which a busy machine exceeds. -->
     <testkit.timeouts>-Dpekko.actor.testkit.typed.single-expect-default=30s
       -Dpekko.actor.testkit.typed.default-timeout=30s
