@@ -1,5 +1,9 @@
 package io.actd.node.tls;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import java.security.KeyStore;
 import static io.actd.node.tls.ChainTable.dns;
 import static io.actd.node.tls.ChainTable.ip;
 import static io.actd.node.tls.TestCertificate.root;
@@ -63,6 +67,34 @@ class CaTrustManagerTest {
         assertEquals(row.isClientAccepted(), client.equals(ACCEPTED), row + " as a client: " + client);
         var server = serverVerdict(row.trusted(), row.presented(), row.host());
         assertEquals(row.isServerAccepted(), server.equals(ACCEPTED), row + " as a server: " + server);
+    }
+
+    /** This is why actd has a trust manager of its own (ADR 32). */
+    @Test
+    void trustManagerOfTheJdk_differsFromEtcdInBothDirections() throws Exception {
+        var leaked = new ArrayList<ChainTable.Row>();
+        var refused = new ArrayList<ChainTable.Row>();
+        for (var row : ChainTable.ROWS) {
+            boolean accepted = isClientAcceptedByTheJdk(row);
+            if (accepted != row.isClientAccepted()) (accepted ? leaked : refused).add(row);
+        }
+        System.out.println(ChainTable.ROWS.size() + " chains; only the JDK accepts " + leaked + "; only etcd accepts " + refused);
+        assertNotEquals(List.of(), leaked);
+        assertNotEquals(List.of(), refused);
+    }
+
+    private static boolean isClientAcceptedByTheJdk(ChainTable.Row row) throws Exception {
+        var store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (var trusted : x509(row.trusted())) store.setCertificateEntry("ca" + store.size(), trusted);
+        var factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(store);
+        try {
+            ((X509TrustManager) factory.getTrustManagers()[0]).checkClientTrusted(x509(row.presented()), "EC");
+            return true;
+        } catch (CertificateException e) {
+            return false;
+        }
     }
 
     @ParameterizedTest
