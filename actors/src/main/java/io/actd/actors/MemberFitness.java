@@ -6,7 +6,6 @@ import io.actd.actors.api.Fitness;
 import io.actd.actors.api.MemberEvent;
 import io.actd.actors.api.Problem;
 import io.actd.actors.api.ServiceStatus.Phase;
-import io.actd.actors.corruption.StoreRepairer;
 import io.actd.actors.health.DelayMonitor;
 import io.actd.actors.health.FitnessPolicy;
 import io.actd.actors.health.FitnessPolicy.Role;
@@ -187,7 +186,7 @@ final class MemberFitness {
             log.error(
                     "local store is damaged: {}; no other voter with an intact store responds. If there is none, {}",
                     found.reason(),
-                    StoreRepairer.ADVICE);
+                    MemberEvent.RecordsLost.ADVICE);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.actd.actors;
 
-import io.actd.actors.corruption.StoreRepairer;
+import io.actd.actors.api.MemberEvent;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MemberDependencies;
 import io.actd.persistence.backend.CorruptStoreException;
@@ -54,7 +54,7 @@ record StoreOpener(
             boolean membersChanged = log.entries().stream().anyMatch(entry -> entry.type() == Entry.Type.CONF_CHANGE);
             if (forced || (isAlone(log.snapshot().membership()) && !membersChanged)) {
                 throw new CorruptStoreException(
-                        e.getMessage() + "; no other voter has a copy, so " + StoreRepairer.ADVICE);
+                        e.getMessage() + "; no other voter has a copy, so " + MemberEvent.RecordsLost.ADVICE);
             }
             var reason = String.valueOf(e.getMessage());
             return new Opened(

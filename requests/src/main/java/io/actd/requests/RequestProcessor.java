@@ -169,12 +169,13 @@ public final class RequestProcessor {
         return new CallSteps(Call.ofMember(this, operation, caller, 0)).serve(body -> body.toSmall(Message.class));
     }
 
-    /** Like {@link #call}, for a stream. Each materialization is a new call. */
-    public Source<ResponseBody, NotUsed> stream(StreamOperation operation) {
+    /** Like {@link #call}, for a method with a stream of responses. Each materialization is a new call. */
+    public <Q extends Message> Source<ResponseBody, NotUsed> stream(RpcMethod<Q> method, Q request) {
+        var operation = (StreamOperation) method.operationOf(request, self);
         return Source.single(operation).flatMapConcat(same -> {
             var call = Call.ofMember(this, operation, self, 0);
             return Source.single(operation.request()).via(StreamStage.<Message>flow(transport -> new SourceHandler<>(
-                            call, StreamLifecycle.start(call, transport), request -> operation)
+                            call, StreamLifecycle.start(call, transport), only -> operation)
                     .start()));
         });
     }

@@ -72,7 +72,11 @@ public sealed interface MemberEvent {
     record RecordsRepaired(int count, long peer) implements MemberEvent {}
 
     /** No member has an intact copy of some records that are damaged here. */
-    record RecordsLost(int count) implements MemberEvent {}
+    record RecordsLost(int count) implements MemberEvent {
+        /** What an operator can do about damage that no member can repair. */
+        public static final String ADVICE =
+                "restore a backup, or stop the member and run \"actdutl salvage --data-dir DIR --output-dir NEW_DIR\"";
+    }
 
     /** The last part of a snapshot is on its way to a client. */
     record SnapshotDownloaded() implements MemberEvent {}

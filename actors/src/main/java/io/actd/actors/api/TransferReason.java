@@ -1,6 +1,9 @@
 package io.actd.actors.api;
 
+import io.actd.protocol.ExtensionApi;
+
 /** Why a leader hands its leadership to another member. */
+@ExtensionApi
 public enum TransferReason {
     REQUESTED("a client requested it"),
     SHUTDOWN("it was shutting down"),

@@ -287,7 +287,7 @@ final class RecordFetcher {
         describe(LOG.atError(), lost)
                 .addKeyValue("keys", keys)
                 .log("no member has an intact copy of these records; write or delete their keys and compact, or "
-                        + StoreRepairer.ADVICE);
+                        + MemberEvent.RecordsLost.ADVICE);
     }
 
     private static LoggingEventBuilder describe(LoggingEventBuilder line, List<DamagedRecord> records) {

@@ -47,10 +47,6 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
 
     private static final Logger log = LoggerFactory.getLogger(StoreRepairer.class);
 
-    /** What an operator can do about damage that no member can repair. */
-    public static final String ADVICE =
-            "restore a backup, or stop the member and run \"actdutl salvage --data-dir DIR --output-dir NEW_DIR\"";
-
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** The messages of the repairer. */
@@ -203,6 +199,6 @@ public final class StoreRepairer extends AbstractTimerBehavior<StoreRepairer.Com
                 "local store is corrupt: {}; serving no clients until the leader's snapshot"
                         + " replaces it. If no other voter has an intact store, {}",
                 damage.corruption(),
-                ADVICE);
+                MemberEvent.RecordsLost.ADVICE);
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.actors.peer;
 
 import io.actd.persistence.environment.Clock;
+import io.actd.protocol.ExtensionApi;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -11,6 +12,7 @@ import org.slf4j.Logger;
  * Logs at most one warning per subject and minute, with the number of suppressed ones. Remembers the last
  * {@value #MAX_SUBJECTS} subjects. Thread-safe.
  */
+@ExtensionApi
 public final class RateLimitedLogger {
     private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int MAX_SUBJECTS = 64;

@@ -7,7 +7,8 @@ import java.lang.annotation.Target;
 
 /**
  * Names the types of the core that a feature uses although they are no {@link io.actd.protocol.ExtensionApi}. It stands
- * on the top package of the feature, and covers those below it. A new feature must not have one.
+ * on the top package of the feature, and covers those below it. Only the features that {@code ExtensionApiTest} names
+ * may have one.
  */
 @Retention(RetentionPolicy.SOURCE)
 @Target(ElementType.PACKAGE)

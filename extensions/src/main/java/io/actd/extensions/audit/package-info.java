@@ -7,9 +7,6 @@
  * of a continuous backup.
  */
 @NullMarked
-@UsesInternals({RotatingFile.class})
 package io.actd.extensions.audit;
 
-import io.actd.persistence.environment.RotatingFile;
-import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

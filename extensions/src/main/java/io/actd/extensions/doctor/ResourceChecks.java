@@ -3,7 +3,7 @@ package io.actd.extensions.doctor;
 import static io.actd.extensions.doctor.Findings.duration;
 import static io.actd.extensions.doctor.Findings.quoted;
 
-import io.actd.actors.corruption.StoreRepairer;
+import io.actd.actors.api.MemberEvent;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.ClusterEvent;
@@ -80,8 +80,8 @@ record ResourceChecks(Diagnosis cluster, MemberStatus member, Findings found) {
                         + ". Without an intact copy on any member: " + lost + ".")
                 .setAdvice(
                         lost > 0
-                                ? "Its log names the keys. Write or delete them and compact, or " + StoreRepairer.ADVICE
-                                        + "."
+                                ? "Its log names the keys. Write or delete them and compact, or "
+                                        + MemberEvent.RecordsLost.ADVICE + "."
                                 : "It repairs them as soon as it reaches a member that has a"
                                         + " copy. Start the members that are down.");
     }

@@ -6,13 +6,6 @@
  * checks without any I/O. {@code Checkups} repeats that for the metrics.
  */
 @NullMarked
-@UsesInternals({Login.class, SimpleTokens.class, StoreRepairer.class, TokenProvider.class, TransferReason.class})
 package io.actd.extensions.doctor;
 
-import io.actd.actors.corruption.StoreRepairer;
-import io.actd.actors.api.TransferReason;
-import io.actd.statemachine.auth.SimpleTokens;
-import io.actd.requests.auth.Login;
-import io.actd.requests.TokenProvider;
-import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

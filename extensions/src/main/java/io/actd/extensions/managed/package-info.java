@@ -43,8 +43,7 @@
     RunningRules.class,
     StartContext.class,
     StartProtocol.class,
-    StatusExchange.class,
-    TransferReason.class
+    StatusExchange.class
 })
 package io.actd.extensions.managed;
 
@@ -76,6 +75,5 @@ import io.actd.statemachine.cluster.MemberList;
 import io.actd.requests.cluster.ClusterChange;
 import io.actd.statemachine.cluster.AutomaticChange;
 import io.actd.persistence.identity.MemberIds;
-import io.actd.actors.api.TransferReason;
 import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

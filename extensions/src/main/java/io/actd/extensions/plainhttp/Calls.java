@@ -1,7 +1,7 @@
 package io.actd.extensions.plainhttp;
 
 import com.google.protobuf.Message;
-import io.actd.grpc.call.Metadata;
+import io.actd.grpc.call.Exchanges;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
@@ -12,6 +12,7 @@ import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,17 +32,17 @@ record Calls(RequestProcessor processor) {
      * Returns the metadata of a request with its auth token. A name and a password are exchanged for a token, or
      * ignored if authentication is disabled, as etcd's clients do.
      */
-    CompletionStage<Metadata> authenticate(PlainRequest request) {
+    CompletionStage<Map<String, String>> authenticate(PlainRequest request) {
         var metadata = request.metadata();
         var basic = request.credentials("Basic");
         if (basic.isEmpty()) {
             request.credentials("Bearer")
                     .or(() -> request.header("authorization"))
-                    .ifPresent(token -> metadata.add("token", token));
+                    .ifPresent(token -> metadata.put("token", token));
             return CompletableFuture.completedFuture(metadata);
         }
         var login = login(basic.get());
-        var caller = metadata.caller(request.http());
+        var caller = Exchanges.caller(request.http(), metadata);
         // The connection no longer accounts for a body that has arrived completely.
         var body =
                 caller.requestMemory(Objects.requireNonNullElse(caller.origin().memory(), processor.memory()));
@@ -51,7 +52,7 @@ record Calls(RequestProcessor processor) {
         return unary(RpcMethods.AUTHENTICATE, login, caller, AuthenticateResponse.class)
                 .handle((response, failure) -> {
                     body.close();
-                    if (failure == null) metadata.add("token", response.getToken());
+                    if (failure == null) metadata.put("token", response.getToken());
                     else if (!RpcException.of(failure).is(EtcdError.AUTH_NOT_ENABLED)) throw RpcException.of(failure);
                     return metadata;
                 });

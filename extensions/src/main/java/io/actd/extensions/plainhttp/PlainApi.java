@@ -95,7 +95,7 @@ public final class PlainApi implements HttpHandler {
                 .thenCompose(metadata -> processor.serve(
                         RpcMethods.RANGE,
                         range,
-                        metadata.caller(request.http()),
+                        Exchanges.caller(request.http(), metadata),
                         body -> Exchanges.owning(body, value((RangeResponse) body.message(), range.getRevision()))));
     }
 

@@ -2,9 +2,9 @@ package io.actd.extensions.plainhttp;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
-import io.actd.grpc.call.Metadata;
-import io.actd.grpc.http.RequestTarget;
+import io.actd.grpc.call.Exchanges;
 import io.actd.requests.RpcException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ final class PlainRequest {
 
     PlainRequest(HttpRequest http) {
         this.http = http;
-        var target = RequestTarget.raw(http).substring(PATH.length()).split("\\?", 2);
+        var target = Exchanges.rawTarget(http).substring(PATH.length()).split("\\?", 2);
         this.key = PercentEncoding.decode(target[0]);
         if (target.length == 1) return;
         for (var parameter : Splitter.on('&').omitEmptyStrings().split(target[1].replace('+', ' '))) {
@@ -102,9 +102,9 @@ final class PlainRequest {
     }
 
     /** Returns the metadata for a call on behalf of this request, without a token. */
-    Metadata metadata() {
-        var metadata = new Metadata();
-        header("traceparent").ifPresent(value -> metadata.add("traceparent", value));
+    Map<String, String> metadata() {
+        var metadata = new HashMap<String, String>();
+        header("traceparent").ifPresent(value -> metadata.put("traceparent", value));
         return metadata;
     }
 }

@@ -3,6 +3,7 @@ package io.actd.extensions.plainhttp;
 import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.limit.BodyReader;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.PutMetadata;
@@ -127,8 +128,8 @@ record Writes(Calls calls, BodyReader bodies) {
 
     private CompletionStage<Caller> caller(PlainRequest request, Map<String, String> options) {
         return calls.authenticate(request).thenApply(metadata -> {
-            options.forEach(metadata::add);
-            return metadata.caller(request.http());
+            metadata.putAll(options);
+            return Exchanges.caller(request.http(), metadata);
         });
     }
 

@@ -5,12 +5,6 @@
  * point.
  */
 @NullMarked
-@UsesInternals({BodyReader.class, Metadata.class, RequestTarget.class, RpcMethods.class})
 package io.actd.extensions.plainhttp;
 
-import io.actd.grpc.limit.BodyReader;
-import io.actd.grpc.http.RequestTarget;
-import io.actd.requests.service.RpcMethods;
-import io.actd.grpc.call.Metadata;
-import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

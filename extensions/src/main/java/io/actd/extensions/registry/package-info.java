@@ -3,11 +3,6 @@
  * instances.
  */
 @NullMarked
-@UsesInternals({RangeStream.class, RateLimitedLogger.class, WatchKeys.class})
 package io.actd.extensions.registry;
 
-import io.actd.requests.kv.WatchKeys;
-import io.actd.requests.kv.RangeStream;
-import io.actd.actors.peer.RateLimitedLogger;
-import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

@@ -7,7 +7,6 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.index.ReadRevision;
-import io.actd.persistence.mvcc.read.Encoding;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -50,6 +49,11 @@ final class ResultCodec {
     private static final int FAILURE = 127;
     private static final int REVISION_ONLY = 126;
 
+    /** Writes the rest of a record. */
+    private interface Fields {
+        void writeTo(CodedOutputStream out) throws IOException;
+    }
+
     private ResultCodec() {}
 
     static byte[] encode(Outcome.Failure failure) {
@@ -80,7 +84,7 @@ final class ResultCodec {
         return encode(REVISION_ONLY, revision, out -> {});
     }
 
-    private static byte[] encode(int type, long number, Encoding.Fields rest) {
+    private static byte[] encode(int type, long number, Fields rest) {
         var bytes = ByteString.newOutput(BUFFER_BYTES);
         var out = CodedOutputStream.newInstance(bytes, BUFFER_BYTES);
         try {

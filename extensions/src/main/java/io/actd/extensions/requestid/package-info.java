@@ -5,11 +5,6 @@
  * <p>{@code RequestDeduplicator} decorates the commands, and {@code RequestTable} keeps their results.
  */
 @NullMarked
-@UsesInternals({Encoding.class, Invariant.class, ReadRevision.class})
 package io.actd.extensions.requestid;
 
-import io.actd.persistence.mvcc.read.Encoding;
-import io.actd.raft.invariant.Invariant;
-import io.actd.persistence.mvcc.index.ReadRevision;
-import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

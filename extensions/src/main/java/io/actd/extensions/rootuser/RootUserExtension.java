@@ -12,6 +12,7 @@ import io.actd.extensions.api.SavedText;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserChangePasswordRequest;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
@@ -19,11 +20,10 @@ import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
-import io.actd.requests.auth.HashPassword;
-import io.actd.statemachine.auth.AuthCommand;
+import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.auth.AuthState;
-import io.actd.statemachine.auth.UserCommands;
 import io.actd.statemachine.operation.Operation;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -102,25 +102,25 @@ public final class RootUserExtension implements Extension, CallListener {
         var root = AuthState.ROOT;
         if (member.api().state().auth().user(root) == null) {
             var add = AuthUserAddRequest.newBuilder().setName(root).setPassword(password);
-            call(member, HashPassword.userAdd(add.build()));
+            call(member, AuthGrpc.getUserAddMethod(), add.build());
         } else {
             var change =
                     AuthUserChangePasswordRequest.newBuilder().setName(root).setPassword(password);
-            call(member, HashPassword.changePassword(change.build()));
+            call(member, AuthGrpc.getUserChangePasswordMethod(), change.build());
         }
         var user = member.api().state().auth().user(root);
         if (user != null && user.getOptions().getNoPassword()) {
             throw new IOException("cannot enable authentication: root has the option no_password");
         }
         var grant = AuthUserGrantRoleRequest.newBuilder().setUser(root).setRole(root);
-        call(member, new UserCommands.GrantRole(grant.build()));
-        call(member, new AuthCommand.Enable(AuthEnableRequest.getDefaultInstance()));
+        call(member, AuthGrpc.getUserGrantRoleMethod(), grant.build());
+        call(member, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
     }
 
     /** The timeout is for a member that stops meanwhile. */
-    private static void call(OpenedMember member, Operation operation) {
+    private static <Q extends Message> void call(OpenedMember member, MethodDescriptor<Q, ?> method, Q request) {
         member.processor()
-                .call(operation, 0, Message.class)
+                .call(RpcMethods.operationOf(method, request), 0, Message.class)
                 .orTimeout(30, TimeUnit.SECONDS)
                 .join();
     }

@@ -45,7 +45,6 @@
     LogMemory.class,
     MemberConfig.class,
     PhysicalCompact.class,
-    ReadRevision.class,
     ResponseCallback.class,
     RevisionEvents.class,
     RevisionJumps.class,
@@ -78,7 +77,6 @@ import io.actd.requests.auth.Authenticate;
 import io.actd.persistence.environment.DiskSpace;
 import io.actd.statemachine.auth.AuthTable;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
-import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.grpc.client.Sockets;
 import io.actd.actors.api.LogMemory;
 import io.actd.statemachine.snapshot.StoreDirectories;

@@ -25,8 +25,7 @@
     RaftStatus.class,
     ReadApi.class,
     SpaceMonitor.class,
-    StoreDamage.class,
-    TransferReason.class
+    StoreDamage.class
 })
 package io.actd.extensions.timeline;
 
@@ -45,6 +44,5 @@ import io.actd.actors.api.ReadApi;
 import io.actd.statemachine.CommandPayload;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.identity.MemberIds;
-import io.actd.actors.api.TransferReason;
 import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

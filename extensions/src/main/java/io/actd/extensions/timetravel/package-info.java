@@ -6,11 +6,6 @@
  * replicated state is {@code RevisionTimes}, which maps times to revisions.
  */
 @NullMarked
-@UsesInternals({AlarmTable.class, DelegatingOperation.class, ReadRevision.class})
 package io.actd.extensions.timetravel;
 
-import io.actd.statemachine.alarm.AlarmTable;
-import io.actd.statemachine.operation.DelegatingOperation;
-import io.actd.persistence.mvcc.index.ReadRevision;
-import io.actd.extensions.api.UsesInternals;
 import org.jspecify.annotations.NullMarked;

@@ -5,7 +5,9 @@ import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -53,6 +55,9 @@ public final class Exchanges {
             int maxFrameBytes,
             GrpcStatus tooLarge) {}
 
+    /** Precedes the path if the client takes the server for a proxy. */
+    private static final Pattern PROXIED_ORIGIN = Pattern.compile("^https?://[^/?]*");
+
     private Exchanges() {}
 
     /** Returns where a request comes from. One that the member has made itself has no address and no connection. */
@@ -73,6 +78,29 @@ public final class Exchanges {
     /** Returns the value of a header, or "" if the request does not have it. */
     public static String header(HttpRequest request, String name) {
         return request.getHeader(name).map(header -> header.value()).orElse("");
+    }
+
+    /** Returns the path and the query, neither decoded nor normalized. */
+    public static String rawTarget(HttpRequest request) {
+        var target = header(request, "raw-request-uri");
+        var raw =
+                target.startsWith("/") ? target : PROXIED_ORIGIN.matcher(target).replaceFirst("");
+        return raw.startsWith("/") ? raw : request.getUri().getPathString() + query(request);
+    }
+
+    private static String query(HttpRequest request) {
+        return request.getUri().rawQueryString().map(query -> "?" + query).orElse("");
+    }
+
+    /**
+     * Returns the caller of a request, as if it had sent this metadata with a gRPC call.
+     *
+     * @param metadata values by their names in lower case, such as {@code token}; unknown names are ignored
+     */
+    public static Caller caller(HttpRequest request, Map<String, String> metadata) {
+        var collected = new Metadata();
+        metadata.forEach(collected::add);
+        return collected.caller(request);
     }
 
     /** Runs an action when the response has been sent or the client has gone. Only actd's server does that. */

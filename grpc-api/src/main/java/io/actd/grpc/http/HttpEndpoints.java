@@ -2,6 +2,7 @@ package io.actd.grpc.http;
 
 import com.google.common.base.Suppliers;
 import io.actd.grpc.auth.ClientCertificate;
+import io.actd.grpc.call.Exchanges;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.HttpHandler;
 import io.actd.grpc.gateway.Gateway;
@@ -102,7 +103,7 @@ public final class HttpEndpoints {
     private @Nullable HttpResponse refusal(HttpRequest request) {
         var refusal = pages.refusal(request);
         if (refusal == null) return null;
-        var handler = handlerOf(request, RequestTarget.raw(request));
+        var handler = handlerOf(request, Exchanges.rawTarget(request));
         return handler == null || handler.authenticates() ? refusal : pages.refusal(request.removeHeader("Origin"));
     }
 
@@ -117,7 +118,7 @@ public final class HttpEndpoints {
                 || !processor.info().authEnabled()) {
             return false;
         }
-        var handler = handlerOf(request, RequestTarget.raw(request));
+        var handler = handlerOf(request, Exchanges.rawTarget(request));
         return (handler != null
                         ? handler.authenticates()
                         : RequestTarget.of(request).path().startsWith("/v3/"))
@@ -129,7 +130,7 @@ public final class HttpEndpoints {
     }
 
     private CompletionStage<HttpResponse> respond(HttpRequest request) {
-        var handler = handlerOf(request, RequestTarget.raw(request));
+        var handler = handlerOf(request, Exchanges.rawTarget(request));
         if (handler != null) return handler.handle(certificates.forApi(request));
         var target = RequestTarget.of(request);
         var redirectLocation = target.redirectLocation(gateway != null);

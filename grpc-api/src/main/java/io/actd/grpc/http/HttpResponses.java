@@ -2,6 +2,7 @@ package io.actd.grpc.http;
 
 import com.google.common.base.Splitter;
 import com.google.common.html.HtmlEscapers;
+import io.actd.protocol.ExtensionApi;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -12,6 +13,7 @@ import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** Builds the responses that the HTTP endpoints have in common. */
+@ExtensionApi
 public final class HttpResponses {
     private static final HttpHeader NO_SNIFFING = RawHeader.create("X-Content-Type-Options", "nosniff");
     private static final ContentType TEXT = type("text/plain; charset=utf-8");

@@ -1,13 +1,11 @@
 package io.actd.grpc.http;
 
-import static io.actd.grpc.call.Exchanges.header;
-
 import com.google.common.io.Files;
+import io.actd.grpc.call.Exchanges;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -18,28 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param query with its question mark, empty if there is none
  */
 public record RequestTarget(String path, String query) {
-    /** Precedes the path if the client takes the server for a proxy. */
-    private static final Pattern ORIGIN = Pattern.compile("^https?://[^/?]*");
-
     private static final String OLD_GATEWAY = "/v3beta/";
 
-    /** Returns the path and the query, neither decoded nor normalized. */
-    public static String raw(HttpRequest request) {
-        var target = header(request, "raw-request-uri");
-        var raw = target.startsWith("/") ? target : ORIGIN.matcher(target).replaceFirst("");
-        return raw.startsWith("/") ? raw : request.getUri().getPathString() + query(request);
-    }
-
     static RequestTarget of(HttpRequest request) {
-        var raw = raw(request);
+        var raw = Exchanges.rawTarget(request);
         int queryStart = raw.indexOf('?');
         var path = decoded(queryStart < 0 ? raw : raw.substring(0, queryStart));
         if (path.startsWith(OLD_GATEWAY)) path = "/v3/" + path.substring(OLD_GATEWAY.length());
         return new RequestTarget(path, queryStart < 0 ? "" : raw.substring(queryStart));
-    }
-
-    private static String query(HttpRequest request) {
-        return request.getUri().rawQueryString().map(query -> "?" + query).orElse("");
     }
 
     private static String decoded(String path) {

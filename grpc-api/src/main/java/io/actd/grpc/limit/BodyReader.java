@@ -3,6 +3,7 @@ package io.actd.grpc.limit;
 import com.google.common.primitives.Longs;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.ExtensionApi;
 import io.actd.requests.Caller;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.RequestProcessor;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tooLarge the error for a body of more than {@code maxBytes}
  */
+@ExtensionApi
 public record BodyReader(RequestProcessor processor, int maxBytes, GrpcStatus tooLarge) {
     /** Returns how long a body, or a message of a stream, may take to arrive completely. */
     public static Duration timeout(RequestProcessor processor) {

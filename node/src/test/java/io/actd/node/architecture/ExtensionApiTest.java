@@ -24,10 +24,13 @@ class ExtensionApiTest {
     private static final Path FEATURES = ROOT.resolve("extensions/src/main/java/io/actd/extensions");
     private static final Pattern COMMENT = Pattern.compile("(?ms)^\\s*/\\*.*?\\*/");
     private static final Pattern TYPE = Pattern.compile("\\bio\\.actd\\.(?:[a-z]\\w*\\.)+[A-Z]\\w*");
-    private static final int MAX_API_TYPES = 66;
+    private static final int MAX_API_TYPES = 75;
 
     /** The sum of the lists in all {@code UsesInternals}. It may only shrink. */
-    private static final int INTERNALS = 119;
+    private static final int INTERNALS = 89;
+
+    /** These features read Raft's log and state, or replace the store or the way in which members join. */
+    private static final List<String> WITH_INTERNALS = List.of("backup", "managed", "standby", "timeline");
 
     private static final Set<String> API = sources("src/main", ".java").stream()
             .filter(file -> read(file).contains("\n@ExtensionApi\n"))
@@ -53,7 +56,8 @@ class ExtensionApiTest {
     private static Set<String> internals(List<Path> files) {
         return files.stream()
                 .flatMap(ExtensionApiTest::typesIn)
-                .filter(type -> !type.matches("io\\.actd\\.(protocol|extensions)\\..*") && !API.contains(type))
+                .filter(type ->
+                        !type.matches("io\\.actd\\.(protocol|extensions|raft\\.invariant)\\..*") && !API.contains(type))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -82,6 +86,12 @@ class ExtensionApiTest {
     @Test
     void apiAndInternals_doNotGrow() {
         assertTrue(API.size() <= MAX_API_TYPES, API.size() + " types have @ExtensionApi");
+        assertEquals(
+                WITH_INTERNALS,
+                features()
+                        .filter(feature ->
+                                !internals(List.of(packageInfo(feature))).isEmpty())
+                        .toList());
         assertEquals(
                 INTERNALS,
                 features()

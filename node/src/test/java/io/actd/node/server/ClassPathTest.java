@@ -30,8 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts members without the optional libraries. {@code ConsumerIT} follows the remedies with Maven. */
 class ClassPathTest {
-    private static final Pattern OPTIONAL_JAR =
-            Pattern.compile("(rocksdbjni-|pekko-management-cluster-http_).*");
+    private static final Pattern OPTIONAL_JAR = Pattern.compile("(rocksdbjni-|pekko-management-cluster-http_).*");
 
     @AutoClose
     private static final URLClassLoader INCOMPLETE = withoutOptionalLibraries();

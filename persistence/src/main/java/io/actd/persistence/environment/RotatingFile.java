@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.io.MoreFiles;
+import io.actd.protocol.ExtensionApi;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A log file that is renamed to {@code name-<time>.ext} before it exceeds its maximum size (spec OP-87). A write never
  * spans two files. Not thread-safe.
  */
+@ExtensionApi
 public final class RotatingFile extends OutputStream {
     private static final Set<StandardOpenOption> TO_CREATE =
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -2,6 +2,7 @@ package io.actd.requests.service;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.Message;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
@@ -65,6 +66,7 @@ import java.util.function.Function;
  * The API of a member: the operation of each method, and its paths in the JSON gateway (spec wire.md §1). The core's
  * methods are listed here, and extensions add theirs.
  */
+@ExtensionApi
 public final class RpcMethods {
     private static final List<RpcMethod<?>> CORE = new ArrayList<>();
 
@@ -192,6 +194,21 @@ public final class RpcMethods {
     /** Returns the methods of the JSON gateway by their paths, such as {@code /v3/kv/range}. */
     public Map<String, RpcMethod<?>> byJsonPath() {
         return Collections.unmodifiableMap(byJsonPath);
+    }
+
+    /**
+     * Returns the operation with which the core serves a request that the member makes itself.
+     *
+     * @param method such as {@code AuthGrpc.getUserAddMethod()}
+     * @throws java.util.NoSuchElementException if the core does not have that method
+     */
+    public static <Q extends Message> Operation operationOf(MethodDescriptor<Q, ?> method, Q request) {
+        var path = "/" + method.getFullMethodName();
+        return CORE.stream()
+                .filter(each -> each.grpcPath().equals(path))
+                .findFirst()
+                .orElseThrow()
+                .operationOf(request, Caller.MEMBER);
     }
 
     private static Operation put(PutRequest request, Caller caller) {

@@ -3,7 +3,6 @@ package io.actd.statemachine.kv;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.statemachine.operation.Permissions;
@@ -14,7 +13,6 @@ import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.DeferredResponse;
 
 /** Reads the key-values of a range at one revision (spec RG-1 to RG-14). */
-@ExtensionApi
 public record Range(RangeRequest request) implements Query {
     private static final ByteString PROBED_KEY = ByteString.copyFrom(new byte[1]);
 

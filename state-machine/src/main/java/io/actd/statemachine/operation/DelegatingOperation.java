@@ -1,8 +1,11 @@
 package io.actd.statemachine.operation;
 
+import io.actd.protocol.ExtensionApi;
+
 /**
  * A variant of another operation. It has the same checks, so that a change to that operation cannot leave it behind.
  */
+@ExtensionApi
 public interface DelegatingOperation extends Operation {
     /** Returns the operation that answers whatever this one does not override. */
     Operation delegate();

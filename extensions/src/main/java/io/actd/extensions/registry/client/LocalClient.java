@@ -12,12 +12,12 @@ import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.requests.Caller;
 import io.actd.requests.RequestProcessor;
-import io.actd.requests.kv.RangeStream;
-import io.actd.requests.kv.WatchKeys;
-import io.actd.statemachine.kv.Range;
+import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.kv.Txn;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,8 +75,9 @@ public record LocalClient(RequestProcessor processor, Supplier<Tenants> tenants)
     /** Returns the key-values at a revision, in pages of bounded size. */
     Source<List<KeyValue>, ?> list(KeyRange range, long revision) {
         var request = RangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end());
-        return processor.stream(new RangeStream(
-                        request.setRevision(revision).setSerializable(true).build()))
+        return processor.stream(
+                        RpcMethods.RANGE_STREAM,
+                        request.setRevision(revision).setSerializable(true).build())
                 .map(page -> ((RangeStreamResponse) page.message())
                         .getRangeResponse()
                         .getKvsList());
@@ -85,8 +86,9 @@ public record LocalClient(RequestProcessor processor, Supplier<Tenants> tenants)
     /** Returns the responses of a watch, with large revisions in fragments. */
     Source<WatchResponse, ?> watch(KeyRange range, long startRevision) {
         var create = WatchCreateRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end());
-        return processor.stream(
-                        WatchKeys.of(create.setStartRevision(startRevision).setFragment(true)))
+        var request = WatchRequest.newBuilder()
+                .setCreateRequest(create.setStartRevision(startRevision).setFragment(true));
+        return processor.stream(RpcMethods.WATCH, request.build())
                 .mapAsync(1, body -> CompletableFuture.supplyAsync(() -> (WatchResponse) body.readAll(), executor()));
     }
 
@@ -96,6 +98,6 @@ public record LocalClient(RequestProcessor processor, Supplier<Tenants> tenants)
     }
 
     private CompletableFuture<RangeResponse> range(RangeRequest.Builder request) {
-        return processor.call(new Range(request.build()), 0, RangeResponse.class);
+        return processor.call(RpcMethods.RANGE.operationOf(request.build(), Caller.MEMBER), 0, RangeResponse.class);
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.persistence.mvcc.index;
 
 import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.protocol.ExtensionApi;
 
 /**
  * The point in the history at which a read takes place. It may lie between two changes of one transaction.
@@ -8,6 +9,7 @@ import io.actd.persistence.mvcc.revision.RevisionKeys;
  * @param main the read sees all changes of lower revisions
  * @param subLimit of revision {@code main}, it sees the changes whose sub revision is below this
  */
+@ExtensionApi
 public record ReadRevision(long main, int subLimit) {
     /** Returns the point after all changes of a revision. */
     public static ReadRevision of(long main) {
