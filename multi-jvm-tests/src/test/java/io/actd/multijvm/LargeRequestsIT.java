@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Large, valid requests of all kinds, in random order and at the same time, against members with the heap of a
- * 256 MiB container. {@code -Dfaults.seed=N} chooses another order, {@code -Dfaults.scale=N} runs N rounds.
+ * Large, valid requests of all kinds, in random order and at the same time, against members with the heap of a 256 MiB
+ * container. {@code -Dfaults.seed=N} chooses another order, {@code -Dfaults.scale=N} runs N rounds.
  */
 @Tag("slow")
 class LargeRequestsIT {

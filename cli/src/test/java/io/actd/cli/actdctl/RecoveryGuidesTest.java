@@ -174,8 +174,7 @@ class RecoveryGuidesTest {
 
         var guide = new Guide("membership.md", "Recover from loss of quorum");
         var doctor = guide.next("actdctl doctor").substring("actdctl ".length());
-        TestCluster.await(
-                () -> actdctl(doctor), result -> result.out().contains(host.name + " has applied most"));
+        TestCluster.await(() -> actdctl(doctor), result -> result.out().contains(host.name + " has applied most"));
         host.stop();
         run(guide.next("cp "), survivor);
         run(guide.next("actd FLAGS --force-new-cluster"), survivor);

@@ -70,7 +70,7 @@ class AuctionServiceIT {
 
     /**
      * The rolling update restarts this many nodes. The last one is node 1, which has formed the cluster.
-     * {@code EmbeddedClusterIT} also shuts nodes down and starts them again.
+     * {@code EmbeddedStoreIT} also shuts nodes down and starts them again.
      */
     private static final int UPDATED_NODES = TestSize.of(0, 3);
 
@@ -213,7 +213,8 @@ class AuctionServiceIT {
 
     private static List<String> environment(ProcessHandle process) {
         try {
-            return List.of(Files.readString(Path.of("/proc/" + process.pid() + "/environ"), ISO_8859_1).split("\0"));
+            return List.of(Files.readString(Path.of("/proc/" + process.pid() + "/environ"), ISO_8859_1)
+                    .split("\0"));
         } catch (IOException ended) {
             return List.of();
         }
@@ -358,7 +359,8 @@ class AuctionServiceIT {
         Stream.of(
                         MavenProjects.list(server.resolve("lib")).stream().sorted(),
                         Stream.of(Path.of("target/classes").toAbsolutePath()),
-                        Stream.of(Files.readString(Path.of("target/classpath")).split(":")).map(Path::of))
+                        Stream.of(Files.readString(Path.of("target/classpath")).split(":"))
+                                .map(Path::of))
                 .flatMap(paths -> paths)
                 .forEach(path -> entries.putIfAbsent(path.getFileName(), path.toString()));
         return "-XX:+UseCompactObjectHeaders '-XX:AOTCache=%s' '-Djava.class.path=%s'"

@@ -46,7 +46,8 @@ class ConsumerIT {
     private static final List<String> EMBEDDING_GUIDE = List.of("docs/how-to/embed-the-store-in-pekko.md");
 
     /** With the name that macOS has for this architecture, a member uses RocksDB. */
-    private static final String OTHER_ARCHITECTURE = System.getProperty("os.arch").replace("amd64", "x86_64");
+    private static final String OTHER_ARCHITECTURE =
+            System.getProperty("os.arch").replace("amd64", "x86_64");
 
     /** Otherwise the example is only compiled. {@code ProcessesIT} injects the same faults into three processes. */
     private static final boolean RUNS_PROCESSES = TestSize.of(false, true);
@@ -141,7 +142,7 @@ class ConsumerIT {
         // Maven takes some modules of Netty from this library, and the others from actd.
         var besideAws = embedded + LOGGER + dependency("software.amazon.awssdk", "s3", "2.59.7");
         createOwnStore(dir, "old-netty", besideAws, "printRefusal();");
-        createOwnStore(dir, "remedies", besideAws + take(xml, "rocksdbjni") + take(xml, "grpc-netty-shaded"), "");
+        createOwnStore(dir, "remedies", besideAws + take(xml, "rocksdbjni"), "");
         projects.addToPom("remedies", nettyBom);
     }
 
@@ -285,7 +286,7 @@ class ConsumerIT {
     @Test
     void embeddedStoreWithAllRemedies_getsTheLibrariesThatItNeeds(@TempDir Path data) throws Exception {
         var jars = String.join(" ", projects.jars("remedies"));
-        for (var library : List.of("rocksdbjni-", "grpc-netty-shaded-", "netty-codec-http2-4.2.")) {
+        for (var library : List.of("rocksdbjni-", "grpc-netty-1.", "netty-codec-http2-4.2.")) {
             assertTrue(jars.contains(library), jars);
         }
         assertFalse(Pattern.compile("netty-\\S*-4\\.1\\.").matcher(jars).find(), jars);

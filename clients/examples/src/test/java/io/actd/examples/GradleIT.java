@@ -42,7 +42,9 @@ class GradleIT {
         var examples = blocks(PAGES, "java");
         var documented = "plugins { id('application') }\n" + take(blocks(PAGES, "groovy"), "actd-junit5");
         projects.write("settings.gradle", "include('junit5', 'pekko')");
-        projects.write("gradle.properties", "org.gradle.vfs.watch=false\norg.gradle.jvmargs=-Xmx512m " + MavenProjects.TOOL_OPTIONS);
+        projects.write(
+                "gradle.properties",
+                "org.gradle.vfs.watch=false\norg.gradle.jvmargs=-Xmx512m " + MavenProjects.JVM_OPTIONS);
         projects.write("junit5/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
         // x86_64 is the name of this architecture on macOS. With it, the members need a library that actd-junit5 lacks.
         var rocksDb = "dependencies { testRuntimeOnly('org.rocksdb:rocksdbjni:%s') }\n"
@@ -68,7 +70,8 @@ class GradleIT {
             command.addAll(TASKS);
             var output = MavenProjects.run(dir, command);
             assertEquals(TASKS.contains(":junit5:test"), output.contains(" PASSED"), output);
-            for (var library : List.of("actd-junit5", "actd-client", "junit-platform-launcher", "junit-jupiter-engine")) {
+            for (var library :
+                    List.of("actd-junit5", "actd-client", "junit-platform-launcher", "junit-jupiter-engine")) {
                 assertTrue(output.contains("junit5: " + library + "-"), output);
             }
             assertTrue(output.contains("pekko: netty-codec-4.2."), output);

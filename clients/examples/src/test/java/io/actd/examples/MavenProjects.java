@@ -21,11 +21,8 @@ import java.util.stream.Stream;
 final class MavenProjects {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
-    /** For JVMs that mostly load classes. By default, their growing metaspace would cause several full collections. */
-    static final String JVM_OPTIONS = System.getProperty("consumer.jvm.options") + " -XX:MetaspaceSize=256m -Xmn32m";
-
-    /** For Maven, Gradle and Scala's compiler. They run no code of actd, so their classes need not be verified. */
-    static final String TOOL_OPTIONS = JVM_OPTIONS + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+    /** For JVMs that mostly load classes. A small young generation touches less new memory. */
+    static final String JVM_OPTIONS = System.getProperty("consumer.jvm.options") + " -Xmn32m";
 
     private static final String VERSION = System.getProperty("actd.version");
     private static final String JAVA_HOME = System.getProperty("java.home");
@@ -49,9 +46,9 @@ final class MavenProjects {
                 <dependencies>%s</dependencies>
                 <build><plugins>%s</plugins></build>
                 """.formatted(
-                JVM_OPTIONS,
-                dependencies,
-                plugin("resources") + plugin("compiler") + plugin("surefire") + plugin("dependency"))));
+                        JVM_OPTIONS,
+                        dependencies,
+                        plugin("resources") + plugin("compiler") + plugin("surefire") + plugin("dependency"))));
     }
 
     void setProperty(String name, String property, String value) throws IOException {
@@ -221,7 +218,7 @@ final class MavenProjects {
     void compileScala(Path jdk, String name, String source) throws IOException, InterruptedException {
         write(name + "/Main.scala", source);
         Files.createDirectories(dir.resolve(name).resolve("target/classes"));
-        var command = javaCommand(jdk, name, TOOL_OPTIONS.split(" +"));
+        var command = javaCommand(jdk, name);
         command.addAll(List.of("scala.tools.nsc.Main", "-usejavacp", "-d", "target/classes", "Main.scala"));
         run(dir.resolve(name), command);
     }
@@ -259,7 +256,7 @@ final class MavenProjects {
                 .redirectOutput(log.toFile());
         builder.environment().put("JAVA_HOME", JAVA_HOME);
         for (var variable : List.of("MAVEN_OPTS", "GRADLE_OPTS")) {
-            builder.environment().merge(variable, TOOL_OPTIONS, (given, quick) -> given + " " + quick);
+            builder.environment().merge(variable, JVM_OPTIONS, (given, quick) -> given + " " + quick);
         }
         builder.environment().keySet().removeAll(List.of("MAVEN_ARGS", "MAVEN_BASEDIR"));
         var process = builder.start();

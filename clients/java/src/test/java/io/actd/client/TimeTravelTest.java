@@ -182,7 +182,8 @@ class TimeTravelTest {
             var steps = store.planUndo(Keys.all(), then);
             assertEquals(9, steps.size());
             assertEquals(
-                    140, steps.stream().mapToLong(step -> step.preview().created()).sum());
+                    140,
+                    steps.stream().mapToLong(step -> step.preview().created()).sum());
             // The range of the last step ends with the namespace, and that of any other with a key.
             for (var step : TestSize.of(steps.subList(7, 9), steps)) {
                 var planned = step.preview();

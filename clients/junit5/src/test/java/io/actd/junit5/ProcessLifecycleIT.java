@@ -34,7 +34,8 @@ class ProcessLifecycleIT {
                 """);
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         return new EtcdProcess(
-                program.toString(), Map.of("name", "m1", "data-dir", dir.resolve("m1").toString()));
+                program.toString(),
+                Map.of("name", "m1", "data-dir", dir.resolve("m1").toString()));
     }
 
     @Test

@@ -77,8 +77,8 @@ class WindowsIT {
                 DiscoverySelectors.selectMethod(
                         ThreeMembersIT.class, "leaderKilled_dataSurvives", ActdCluster.class, Store.class),
                 DiscoverySelectors.selectClass(ThreeMembersIT.class));
-        PostDiscoveryFilter onlyFaults = test ->
-                FilterResult.includedIf(!test.getUniqueId().toString().contains("[nested-class:Healing]"));
+        PostDiscoveryFilter onlyFaults =
+                test -> FilterResult.includedIf(!test.getUniqueId().toString().contains("[nested-class:Healing]"));
         var request = LauncherDiscoveryRequestBuilder.request().selectors(tests).filters(onlyFaults);
         LauncherFactory.create().execute(request.build(), listener);
         var summary = listener.getSummary();

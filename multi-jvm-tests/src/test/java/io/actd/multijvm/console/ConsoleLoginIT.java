@@ -67,7 +67,8 @@ class ConsoleLoginIT extends ConsoleTestBase {
                 "--client-cert-auth",
                 "--bcrypt-cost=4");
         origin = config.clientUrl();
-        member = servers.launch(withIssuer(config).with("--listen-client-urls=" + origin + ",https://127.0.0.1:" + tlsPort))
+        member = servers.launch(
+                        withIssuer(config).with("--listen-client-urls=" + origin + ",https://127.0.0.1:" + tlsPort))
                 .awaitReady();
         for (var name : new String[] {"root", "alice"}) {
             call("auth/user/add", "{'name':'%s','password':'secret'}".formatted(name));

@@ -36,8 +36,7 @@ class ExpandingObjectsIT {
     void concurrentCalls_loadTheDefinitionsAndAreAllServed() throws Exception {
         var classes = servers.newDirectory().resolve("classes.log");
         var options = "-XX:+UseSerialGC -Xmx128m -XX:ActiveProcessorCount=8 -Xlog:class+load:file=" + classes;
-        var member =
-                Members.start(servers, JavaOptions.environment(options), 1).member(0);
+        var member = Members.start(servers, JavaOptions.environment(options), 1).member(0);
         var pod = StoredObjects.podWithEmptyContainers(200_000);
         try (var client = EtcdClient.connect(member.endpoint(), Tools.TIMEOUT)) {
 

@@ -65,8 +65,7 @@ import org.junit.jupiter.api.function.Executable;
  * authentication. The standby and the clients have the certificate of {@code root}.
  */
 abstract class StandbyTestBase {
-    static final Map<String, String> SMALL_HEAP =
-            JavaOptions.environment("-Xmx128m -XX:MaxDirectMemorySize=64m");
+    static final Map<String, String> SMALL_HEAP = JavaOptions.environment("-Xmx128m -XX:MaxDirectMemorySize=64m");
 
     /** Each poll opens connections, mostly with TLS, and the comparison of contents hashes both stores. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(400);

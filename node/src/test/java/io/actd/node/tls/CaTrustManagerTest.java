@@ -1,25 +1,25 @@
 package io.actd.node.tls;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import javax.net.ssl.X509TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import java.security.KeyStore;
 import static io.actd.node.tls.ChainTable.dns;
 import static io.actd.node.tls.ChainTable.ip;
 import static io.actd.node.tls.TestCertificate.root;
 import static io.actd.node.tls.TestCertificate.x509;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.x509.CaTrustManager;
 import io.actd.testkit.TestCa;
+import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralSubtree;
@@ -78,7 +78,8 @@ class CaTrustManagerTest {
             boolean accepted = isClientAcceptedByTheJdk(row);
             if (accepted != row.isClientAccepted()) (accepted ? leaked : refused).add(row);
         }
-        System.out.println(ChainTable.ROWS.size() + " chains; only the JDK accepts " + leaked + "; only etcd accepts " + refused);
+        System.out.println(
+                ChainTable.ROWS.size() + " chains; only the JDK accepts " + leaked + "; only etcd accepts " + refused);
         assertNotEquals(List.of(), leaked);
         assertNotEquals(List.of(), refused);
     }

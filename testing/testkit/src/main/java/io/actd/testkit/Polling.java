@@ -1,9 +1,9 @@
 package io.actd.testkit;
 
-import java.util.function.LongUnaryOperator;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /** Waits for a condition by checking it repeatedly. */
