@@ -36,7 +36,7 @@ class LargeRequestsIT {
 
     private static final int CLIENTS = 3;
 
-    /** The small size leaves floods of simple calls to MemoryConformanceTest, which has one for each operation. */
+    /** The small size leaves floods of simple calls to MemoryConformanceTest, which floods each kind of call. */
     private static final List<String> SIMPLE_FLOODS = List.of(
             "gets",
             "gets of long keys",

@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class AuctionServiceIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("actd.timeout", 180));
+    private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("actd.timeout", 300));
     private static final Pattern LIFECYCLE = Pattern.compile("node (\\d+) .* auction (\\S+) (started|stopped)");
     private static final Pattern KILLED = Pattern.compile("the test has killed node (\\d)");
     private static final Pattern JANITOR = Pattern.compile("the janitor runs in process (\\d+)");

@@ -15,7 +15,6 @@ import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.MemberFlags;
-import io.actd.testkit.TestSize;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The scripts of the chart's Jobs, on processes that have the chart's flags for membership and authentication. */
 @Tag("slow")
 class ChartScriptsIT {
-    private static final int MEMBERS = TestSize.of(3, 5);
+    private static final int MEMBERS = 5;
     private static final int REMAINING_VOTERS = MEMBERS - 2;
 
     @RegisterExtension
