@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Five identical processes with three voters in three zones, which no operator helps. */
 @Tag("slow")
+@Tag("isolated")
 class ManagedMembershipIT {
     private static final Duration SHORT_GRACE = Duration.ofSeconds(3);
     private static final Duration LONG_GRACE = Duration.ofMinutes(30);

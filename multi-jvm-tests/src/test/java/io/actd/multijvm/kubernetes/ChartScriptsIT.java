@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The scripts of the chart's Jobs, on processes that have the chart's flags for membership and authentication. */
 @Tag("slow")
+@Tag("isolated")
 class ChartScriptsIT {
     private static final int MEMBERS = 5;
     private static final int REMAINING_VOTERS = MEMBERS - 2;
