@@ -7,14 +7,12 @@ import java.util.Enumeration;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
-import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
 /**
  * Hides the manifests of the jars from the actor systems that tests create. Each would parse them all to compare
  * Pekko's versions, which is half of the work of its start. JUnit finds this class through the service loader.
  */
-public final class HiddenManifests implements BeforeAllCallback, TestInstancePreConstructCallback {
+public final class HiddenManifests implements BeforeAllCallback {
     private static final ClassLoader LOADER = new ClassLoader(HiddenManifests.class.getClassLoader()) {
         @Override
         public Enumeration<URL> getResources(String name) throws IOException {
@@ -24,12 +22,6 @@ public final class HiddenManifests implements BeforeAllCallback, TestInstancePre
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        Thread.currentThread().setContextClassLoader(LOADER);
-    }
-
-    /** A concurrent test runs on another thread than its class. */
-    @Override
-    public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context) {
         Thread.currentThread().setContextClassLoader(LOADER);
     }
 }

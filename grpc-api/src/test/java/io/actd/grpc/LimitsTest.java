@@ -37,17 +37,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.parallel.ResourceLockTarget;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Limits on clients, set so low that harmless input reaches them. */
-@Execution(ExecutionMode.CONCURRENT)
-@ResourceLock(value = "heap", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
 class LimitsTest {
     private static final int DATA = 0;
     private static final int HEADERS = 1;
@@ -168,7 +161,6 @@ class LimitsTest {
     }
 
     @Test
-    @ResourceLock("heap") // it measures the heap of this JVM
     void idleConnections_useLittleMemory() throws Exception {
         int connections = 200;
         try (var server = start(0, "")) {

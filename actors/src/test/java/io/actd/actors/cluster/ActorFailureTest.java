@@ -18,14 +18,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed actor either recovers or makes its member exit. It is never missing while the member looks healthy. */
-@Execution(ExecutionMode.CONCURRENT)
 class ActorFailureTest {
     private static final String VERSION = ServerVersion.CURRENT.toString();
     private static final int FAILURES = 5;

@@ -29,12 +29,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Spec leases.md: the leader tracks lease expiry, but clients may call any member. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class ClusterLeaseTest {
     private static final String APPLIER = "actor-applier";
     private static final long UNCHANGED = 1;

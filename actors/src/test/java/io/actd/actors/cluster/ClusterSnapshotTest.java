@@ -34,8 +34,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that missed more entries than its peers' logs retain receives a snapshot (§7). */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class ClusterSnapshotTest {
     private static final String VERSION = ServerVersion.CURRENT.toString();
     /** More puts than the log in memory keeps, but all of them are still in the log on disk. */

@@ -31,15 +31,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.parallel.ResourceLockTarget;
 
 /** Three members: their clients, and the requests of these clients when the leader is lost. */
-@Execution(ExecutionMode.CONCURRENT)
-@ResourceLock(value = "heap", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
 class ClusterTest {
     @TempDir
     Path dir;
@@ -60,7 +53,6 @@ class ClusterTest {
 
     /** A completed read refers to its response, which no memory budget counts any longer. */
     @Test
-    @ResourceLock("heap") // its garbage collections would pause the members of other tests
     void readOfBatchHasRun_isCollectedWhileTheOthersRun() {
         record Read(Runnable body) implements ReadTask {
             @Override

@@ -36,14 +36,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members with damaged records, unusable stores, or stores that differ from the majority's (ADR 25). */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class CorruptStoreTest {
     private static final Duration OFTEN = Duration.ofMillis(100);
     private static final CorruptionCheckSettings STORES = new CorruptionCheckSettings(false, OFTEN, Duration.ZERO);

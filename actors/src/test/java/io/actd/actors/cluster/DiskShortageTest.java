@@ -24,12 +24,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Members that run short of disk space. The reserve is 256 MiB. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class DiskShortageTest {
     private TestCluster cluster;
 

@@ -22,8 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import picocli.CommandLine;
 
 /**
@@ -31,7 +29,6 @@ import picocli.CommandLine;
  * and paths are replaced. A test does itself what a guide says in prose, and fails if it has left out a command.
  */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class RecoveryGuidesTest {
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final Pattern URL = Pattern.compile("http://(?:m|10\\.0\\.0\\.)(\\d):(2379|2380)");

@@ -72,8 +72,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,7 +79,6 @@ import picocli.CommandLine;
 
 /** Damages the directories of real members, and compares what is salvaged with a model. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
 class SalvageTest {
     private static final String STORE = "member/snap/db-0000000000000000/";
 

@@ -19,19 +19,12 @@ import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.parallel.ResourceLockTarget;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.Option;
 
 /** Three members with real actor systems. The tests name the Raft leader. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT)
-@ResourceLock(value = "heap", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
 class ReachabilityMonitorTest {
     private TcpMember one = TcpMember.startWithCluster(1);
     private TcpMember two = TcpMember.startWithCluster(2);
@@ -141,7 +134,6 @@ class ReachabilityMonitorTest {
     }
 
     @Test
-    @ResourceLock("heap") // its garbage collections would pause the members of other tests
     void systemDownedQuarantinedOrTerminated_isReplacedAndReleased() throws Exception {
         TcpMember.introduceAll(one, two);
         awaitCluster(one, two);

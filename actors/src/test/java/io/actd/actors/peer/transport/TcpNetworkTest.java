@@ -26,11 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The Stream and Pipeline channels between members with real sockets. */
-@Execution(ExecutionMode.CONCURRENT)
 class TcpNetworkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
