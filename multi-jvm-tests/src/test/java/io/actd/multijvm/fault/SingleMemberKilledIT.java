@@ -2,7 +2,6 @@ package io.actd.multijvm.fault;
 
 import io.actd.multijvm.cluster.ClusterExtension;
 import io.actd.multijvm.cluster.FaultCluster;
-import io.actd.testkit.TestSize;
 import io.actd.testkit.fault.Scenarios;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -15,7 +14,7 @@ class SingleMemberKilledIT {
     // spec P-8, R-9, W-30
     @Test
     void killedOnce_losesNoWrite(FaultCluster cluster) {
-        cluster.start(1).load().awaitWrites(TestSize.of(100, 700));
+        cluster.start(1).load().awaitWrites(700);
         cluster.play(Scenarios.SINGLE_MEMBER_KILLED);
     }
 }
