@@ -13,13 +13,15 @@ public final class LiveSettings {
         try (var store = Store.connect(args[0]);
                 var config = new LiveConfiguration(store, "config/shop/")) {
             var limit = config.setting("limit", 10L, Long::parseLong);
-            System.out.println("the limit is " + limit.get());
-
             var closed = new CountDownLatch(1);
-            config.onChange(name -> {
-                System.out.println("the limit is " + limit.get());
-                if (limit.get() == 0) closed.countDown();
-            });
+            Runnable report = () -> {
+                long current = limit.get();
+                System.out.println("the limit is " + current);
+                if (current == 0) closed.countDown();
+            };
+
+            config.onChange(name -> report.run()); // before the first report, so that no change falls in between
+            report.run();
             closed.await();
         }
     }

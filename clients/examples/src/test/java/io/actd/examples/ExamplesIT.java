@@ -64,11 +64,8 @@ class ExamplesIT {
     void liveSettings_printsEachNewValue(ActdCluster cluster, Store store) throws Exception {
         var example = start(LiveSettings::main, cluster.endpoints());
         Polling.await("the default limit", TIMEOUT, () -> outputWith("the limit is 10"));
-        // The example prints the first value before it adds its listener, which may thus miss a put.
-        Polling.await("the new limit", TIMEOUT, () -> {
-            store.put("config/shop/limit", "50");
-            return outputWith("the limit is 50");
-        });
+        store.put("config/shop/limit", "50");
+        Polling.await("the new limit", TIMEOUT, () -> outputWith("the limit is 50"));
         store.put("config/shop/limit", "0");
         example.get();
     }
