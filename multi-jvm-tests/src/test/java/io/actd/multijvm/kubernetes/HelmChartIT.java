@@ -15,14 +15,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.testkit.TestSize;
+import io.actd.testkit.Rotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -44,8 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class HelmChartIT {
     private static final String SOURCE = "--set=standby.endpoints={https://etcd:2379}";
 
-    private static final long SEED = Long.getLong("helm.seed", System.nanoTime());
-
     @RegisterExtension
     static final Servers servers = new Servers();
 
@@ -53,7 +48,6 @@ class HelmChartIT {
 
     @BeforeAll
     static void startKubernetes() throws IOException {
-        System.out.println("new seed for the samples of values: ./check HelmChartIT -Dhelm.seed=" + SEED);
         var store = servers.start(ServerUnderTest.ETCD);
         api = new KubeApiServer(servers.newDirectory(), store.config().clientUrl());
         api.create(Files.readString(RESOURCES.resolve("cluster.yaml")));
@@ -427,9 +421,7 @@ class HelmChartIT {
 
     /** Returns the cells of so many random rows of a table, or of all rows at full size. */
     private static Stream<String[]> sample(int count, String table) {
-        var rows = new ArrayList<>(table.lines().toList());
-        Collections.shuffle(rows, new Random(SEED));
-        return rows.stream().limit(TestSize.of(count, rows.size())).map(row -> row.split(" *\\| *", -1));
+        return Rotation.someOf(count, table.lines().toList()).stream().map(row -> row.split(" *\\| *", -1));
     }
 
     private static String variable(JsonNode pod, String name) {

@@ -22,22 +22,19 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
-import io.actd.testkit.TestSize;
+import io.actd.testkit.Rotation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -93,15 +90,11 @@ class SupervisionTest {
 
     /** The small size draws two actors for each pair of outcomes. */
     static List<Row> sample() throws IOException {
-        long seed = Long.getLong("actd.seed", new Random().nextLong());
-        System.out.println("new seed of SupervisionTest: -Dactd.seed=" + seed);
-        var rows = new ArrayList<>(table());
-        Collections.shuffle(rows, new Random(seed));
-        var byOutcomes = rows.stream()
+        var byOutcomes = table().stream()
                 .collect(Collectors.groupingBy(
                         row -> row.once() + row.repeated(), LinkedHashMap::new, Collectors.toList()));
         return byOutcomes.values().stream()
-                .flatMap(alike -> alike.stream().limit(TestSize.of(2, alike.size())))
+                .flatMap(alike -> Rotation.someOf(2, alike).stream())
                 .toList();
     }
 

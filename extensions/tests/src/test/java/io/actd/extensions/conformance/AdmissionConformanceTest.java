@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Joiner;
 import com.google.protobuf.ByteString;
-import io.actd.extensions.Rotation;
 import io.actd.extensions.audit.AuditKind;
 import io.actd.extensions.conformance.Case.Transport;
 import io.actd.extensions.conformance.Exchange.Reply;
@@ -38,6 +37,7 @@ import io.actd.statemachine.cluster.MemberList;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation.BlockedBy;
+import io.actd.testkit.Rotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

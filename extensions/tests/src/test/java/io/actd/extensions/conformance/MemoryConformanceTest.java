@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import io.actd.extensions.Rotation;
 import io.actd.extensions.audit.AuditKind;
 import io.actd.extensions.conformance.Case.Transport;
 import io.actd.extensions.conformance.Server.User;
@@ -19,6 +18,7 @@ import io.actd.requests.StreamOperation;
 import io.actd.requests.service.RpcMethods;
 import io.actd.testkit.ExternalMember;
 import io.actd.testkit.Polling;
+import io.actd.testkit.Rotation;
 import io.actd.testkit.TestSize;
 import io.grpc.ManagedChannel;
 import java.io.IOException;

@@ -4,7 +4,6 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
-import io.actd.extensions.Rotation;
 import io.actd.extensions.SmallHeapMember;
 import io.actd.extensions.registry.dns.Messages;
 import io.actd.persistence.mvcc.index.KeyRange;
@@ -16,6 +15,7 @@ import io.actd.testkit.ExternalMember;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Polling;
 import io.actd.testkit.Ports;
+import io.actd.testkit.Rotation;
 import io.actd.testkit.TestSize;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;

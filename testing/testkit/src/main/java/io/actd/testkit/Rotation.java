@@ -1,6 +1,7 @@
-package io.actd.extensions;
+package io.actd.testkit;
 
-import io.actd.testkit.TestSize;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -14,7 +15,7 @@ public final class Rotation {
     private static final long SEED = Long.getLong("actd.seed", new Random().nextLong(1_000_000));
 
     static {
-        System.out.println("new seed for the cases of extensions/tests; replay: -Dactd.seed=" + SEED);
+        System.out.println("new seed for the samples of cases in this JVM; replay: -Dactd.seed=" + SEED);
     }
 
     private Rotation() {}
@@ -25,6 +26,13 @@ public final class Rotation {
         int first = new SplittableRandom(SEED + cases.size()).nextInt(Math.min(n, cases.size()));
         var sample = IntStream.iterate(first, i -> i < cases.size(), i -> i + n).mapToObj(cases::get);
         return TestSize.of(sample.toList(), cases);
+    }
+
+    /** Returns {@code count} of the cases, or all if there are fewer. */
+    public static <T> List<T> someOf(int count, List<T> cases) {
+        var shuffled = new ArrayList<>(cases);
+        Collections.shuffle(shuffled, new SplittableRandom(SEED + cases.size()));
+        return TestSize.of(shuffled.stream().limit(count).toList(), cases);
     }
 
     /** Returns one of the cases, unless there is none. */
