@@ -402,6 +402,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
     private void onOverdue(Attempt attempt) {
         calls.endpoints().failOver(attempt.endpoint);
+        attempt.endpoint.onCallOverdue();
         if (calls.endpoints().isSingle()) return;
         if (!attempt.sent) attempt.cancel();
         else if (isRepeatable()) tryNextEndpoint();
@@ -619,7 +620,9 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                     mayBeExecuted = true; // a hedge may be rejected before the call completes
                     // If this attempt was overdue too, later calls would start at an endpoint that has not responded.
                     for (var other : running) {
-                        if (other.overdueReported) calls.endpoints().failOver(other.endpoint);
+                        if (!other.overdueReported) continue;
+                        calls.endpoints().failOver(other.endpoint);
+                        other.endpoint.onCallOvertaken();
                     }
                 }
                 succeed(response);

@@ -1,19 +1,26 @@
 package io.actd.client;
 
 import io.actd.protocol.TlsErrors;
+import io.actd.protocol.health.HealthCheckRequest;
+import io.actd.protocol.health.HealthCheckResponse;
+import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
+import io.actd.protocol.health.HealthGrpc;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /** The client URL of one member and the gRPC channel to it. */
 final class Endpoint {
@@ -42,6 +49,9 @@ final class Endpoint {
     final ManagedChannel channel;
     private final boolean secure;
     private final AtomicLong lastReconnectNanos = new AtomicLong(System.nanoTime());
+
+    /** The monitor of the latest watch stream to this member. */
+    private volatile @Nullable StreamMonitor monitor;
 
     Endpoint(URI url, Settings settings) {
         this.secure = url.getScheme() == null
@@ -86,6 +96,44 @@ final class Endpoint {
         long now = System.nanoTime();
         long last = lastReconnectNanos.get();
         if (now - last > RECONNECT_NANOS && lastReconnectNanos.compareAndSet(last, now)) channel.resetConnectBackoff();
+    }
+
+    /** Asks the member for its gRPC health status. The future completes on a network thread. */
+    CompletableFuture<ServingStatus> checkHealth(Duration timeout) {
+        var status = new CompletableFuture<ServingStatus>();
+        HealthGrpc.newStub(channel)
+                .withDeadlineAfter(timeout)
+                .check(HealthCheckRequest.getDefaultInstance(), new StreamObserver<>() {
+                    @Override
+                    public void onNext(HealthCheckResponse response) {
+                        status.complete(response.getStatus());
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        status.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        return status;
+    }
+
+    void setMonitor(StreamMonitor monitor) {
+        this.monitor = monitor;
+    }
+
+    /** See {@link StreamMonitor#onCallOverdue}. Takes no lock of the client. */
+    void onCallOverdue() {
+        var current = monitor;
+        if (current != null) current.onCallOverdue();
+    }
+
+    /** See {@link StreamMonitor#onCallOvertaken}. Takes no lock of the client. */
+    void onCallOvertaken() {
+        var current = monitor;
+        if (current != null) current.onCallOvertaken();
     }
 
     void close() {

@@ -1,10 +1,6 @@
 package io.actd.client;
 
-import com.google.common.util.concurrent.FutureCallback;
-import com.google.common.util.concurrent.Futures;
-import io.actd.protocol.health.HealthCheckRequest;
-import io.actd.protocol.health.HealthCheckResponse;
-import io.actd.protocol.health.HealthGrpc;
+import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +62,10 @@ final class Endpoints {
         return all.size() == 1;
     }
 
+    List<Endpoint> all() {
+        return all;
+    }
+
     Endpoint current() {
         return all.get(0);
     }
@@ -90,23 +90,10 @@ final class Endpoints {
         if (isSingle() || nowNanos - checkedNanos < HEALTH_CHECK_INTERVAL.toNanos()) return;
         checkedNanos = nowNanos;
         var endpoint = current();
-        var health = HealthGrpc.newFutureStub(endpoint.channel)
-                .withDeadlineAfter(HEALTH_CHECK_INTERVAL)
-                .check(HealthCheckRequest.getDefaultInstance());
-        Futures.addCallback(
-                health,
-                new FutureCallback<>() {
-                    @Override
-                    public void onSuccess(@Nullable HealthCheckResponse response) {
-                        if (response != null && response.getStatus() == HealthCheckResponse.ServingStatus.NOT_SERVING) {
-                            failOver(endpoint);
-                        }
-                    }
-
-                    @Override
-                    public void onFailure(Throwable failure) {} // the calls notice that themselves
-                },
-                Runnable::run);
+        // The calls themselves notice a member that does not respond.
+        endpoint.checkHealth(HEALTH_CHECK_INTERVAL).thenAccept(status -> {
+            if (status == ServingStatus.NOT_SERVING) failOver(endpoint);
+        });
     }
 
     void close() {

@@ -62,10 +62,13 @@ public interface WatchListener {
      */
     default void onProgress(long revision) {}
 
-    /** Called when the connection is lost. The watch resumes by itself and misses no change. */
+    /**
+     * Called when the connection is lost, or the member has stopped responding. The watch resumes by itself and misses
+     * no change.
+     */
     default void onDisconnected(String reason) {}
 
-    /** Called when the watch has resumed. */
+    /** Called when the watch has resumed. The changes that it has missed may follow this call. */
     default void onReconnected() {}
 
     /** Called when the watch has failed permanently, for example because the user may not read these keys. */

@@ -30,9 +30,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Multiplexes all watches of a client over one gRPC stream. When the stream breaks, a new one is opened at the next
- * endpoint, and each watch resumes at the first revision that it has not received. All fields are guarded by this;
- * listeners run without the lock.
+ * Multiplexes all watches of a client over one gRPC stream. When the stream breaks, or its {@link StreamMonitor} finds
+ * that the member has failed, a new one is opened at the next endpoint, and each watch resumes at the first revision
+ * that it has not received. All fields are guarded by this; listeners run without the lock.
  */
 final class WatchMultiplexer {
     private static final Pushback NO_HINT = new Pushback(0);
@@ -378,23 +378,30 @@ final class WatchMultiplexer {
     }
 
     /** One Watch RPC. */
-    private final class Stream extends ClientCall.Listener<WatchResponse> {
+    private final class Stream extends ClientCall.Listener<WatchResponse> implements StreamMonitor.Listener {
         final Endpoint endpoint;
         final String token;
         final ClientCall<WatchRequest, WatchResponse> call;
+        private final StreamMonitor monitor;
         long progressRequests;
         long progressResponses;
+        /** The watches that count as disconnected only because the member is silent. */
+        private List<WatchState> suspended = List.of();
+
         private boolean responded;
         private boolean finished;
 
         Stream(Endpoint endpoint, String token) {
             this.endpoint = endpoint;
             this.token = token;
-            this.call = endpoint.channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            this.monitor = new StreamMonitor(endpoint, calls, timer, this);
+            this.call = endpoint.channel.newCall(
+                    WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withStreamTracerFactory(monitor));
         }
 
         void start() {
             endpoint.reconnectIfFailed();
+            monitor.start();
             call.start(this, Call.headers(token, true));
             call.request(1);
             long timeoutMillis = 2 * calls.settings().hedgeDelay().toMillis();
@@ -408,6 +415,33 @@ final class WatchMultiplexer {
             }
         }
 
+        @Override
+        public void onMemberFailed() {
+            synchronized (WatchMultiplexer.this) {
+                abort("no response");
+            }
+        }
+
+        @Override
+        public void onSilent() {
+            synchronized (WatchMultiplexer.this) {
+                if (stream != this) return;
+                suspended = all.stream().filter(WatchState::isConnected).toList();
+                for (var watcher : suspended) watcher.disconnected(endpoint.url + ": no response");
+            }
+        }
+
+        @Override
+        public void onResponsive() {
+            synchronized (WatchMultiplexer.this) {
+                if (stream != this) return;
+                for (var watcher : suspended) {
+                    if (all.contains(watcher)) watcher.onReconnected();
+                }
+                suspended = List.of();
+            }
+        }
+
         void send(WatchRequest request) {
             if (!finished) call.sendMessage(request);
         }
@@ -416,6 +450,7 @@ final class WatchMultiplexer {
         void abort(String reason) {
             if (finished) return;
             finished = true;
+            monitor.stop();
             call.cancel(reason, null);
         }
 
@@ -435,6 +470,7 @@ final class WatchMultiplexer {
         @Override
         public void onClose(Status status, Metadata trailers) {
             finished = true;
+            monitor.stop();
             onStreamClosed(this, status, trailers);
         }
     }

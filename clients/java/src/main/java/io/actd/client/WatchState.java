@@ -134,9 +134,13 @@ final class WatchState implements Watch {
         incompleteChanges.clear();
     }
 
+    boolean isConnected() {
+        return created.isDone() && !disconnected;
+    }
+
     void disconnected(String reason) {
         lastFailure = reason;
-        if (disconnected || !created.isDone()) return;
+        if (!isConnected()) return;
         disconnected = true;
         enqueue(0, () -> listener.onDisconnected(reason));
     }

@@ -6,11 +6,13 @@ import io.actd.client.Bytes;
 import io.actd.client.Change;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
+import io.actd.client.Op;
 import io.actd.client.Result;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
 import io.actd.client.Watch;
 import io.actd.client.WatchListener;
+import io.actd.client.internal.Threads;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,17 +20,23 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A local cache of a key range that a watch keeps up to date. Reads make no remote call and see each transaction
- * atomically. While the connection is lost, the cache keeps its content and {@link #isCurrent} is false.
+ * atomically. While its member does not respond, the cache keeps its content and {@link #isCurrent} is false.
  */
 public final class TreeCache implements AutoCloseable {
+    private static final Executor AFTER_RETRY_DELAY =
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Threads::execute);
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final NavigableMap<Bytes, KeyValue> keyValues = new TreeMap<>(); // guarded by lock
@@ -40,6 +48,10 @@ public final class TreeCache implements AutoCloseable {
     private volatile boolean failed;
     private long revision; // guarded by lock
     private volatile boolean current = true;
+    private long interruptions; // guarded by lock
+
+    /** The newest key and the number of keys when the watch resumed, until the cache has them. Guarded by lock. */
+    private Result.@Nullable GetResult catchUpTarget;
 
     /** Loads these keys and watches them until the cache is closed. */
     public TreeCache(Store store, Keys keys) {
@@ -63,7 +75,7 @@ public final class TreeCache implements AutoCloseable {
             failed = false;
             watch.close();
             watch = store.watch(keys, revision + 1, new CacheUpdater());
-            current = !failed;
+            readCatchUpTarget(interruptions);
         } catch (RuntimeException e) {
             failed = true;
             throw e;
@@ -101,19 +113,69 @@ public final class TreeCache implements AutoCloseable {
 
         @Override
         public void onDisconnected(String reason) {
-            current = false;
+            onInterrupted();
         }
 
         @Override
         public void onReconnected() {
-            current = true;
+            locked(() -> readCatchUpTarget(interruptions));
         }
 
         @Override
         public void onError(StoreException cause) {
-            current = false;
+            onInterrupted();
             failed = true;
             WatchListener.super.onError(cause);
+        }
+    }
+
+    private void onInterrupted() {
+        locked(() -> {
+            current = false;
+            catchUpTarget = null;
+            interruptions++;
+        });
+    }
+
+    /**
+     * Finds out what the resumed watch has yet to deliver. A progress request cannot tell, because the member ignores
+     * it while another watch waits for the next revision (spec W-23).
+     *
+     * @param interruption the number of the interruption that has ended
+     */
+    private void readCatchUpTarget(long interruption) {
+        var newest =
+                Op.get(keys).keysOnly().order(Op.Order.MOD_REVISION_DESCENDING).limit(1);
+        store.async()
+                .get(newest)
+                .whenComplete((target, failure) -> locked(() -> {
+                    if (interruption != interruptions || closed || store.isClosed()) return;
+                    if (failure == null) {
+                        catchUpTarget = target;
+                        checkCaughtUp();
+                    } else {
+                        AFTER_RETRY_DELAY.execute(() -> readCatchUpTarget(interruption));
+                    }
+                }));
+    }
+
+    /** Once the cache has the newest put, it can lack only deletes, and then it has more keys than the store. */
+    private void checkCaughtUp() {
+        var target = catchUpTarget;
+        if (target == null) return;
+        long newestPut = target.first().map(KeyValue::modRevision).orElse(0L);
+        if (revision >= target.revision() || (revision >= newestPut && keyValues.size() == target.count())) {
+            catchUpTarget = null;
+            current = !closed;
+        }
+    }
+
+    private void locked(Runnable work) {
+        lock.lock();
+        try {
+            work.run();
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -125,6 +187,7 @@ public final class TreeCache implements AutoCloseable {
                 else keyValues.put(change.key(), change.keyValue());
             }
             revision = at;
+            checkCaughtUp();
             changed.signalAll();
         } finally {
             lock.unlock();
@@ -163,7 +226,10 @@ public final class TreeCache implements AutoCloseable {
         }
     }
 
-    /** Whether the cache is still receiving updates, as far as the client knows. */
+    /**
+     * Whether the cache is receiving updates, as far as the client knows. It is false from when the client notices that
+     * the member does not respond until the cache has the changes that it has missed. Makes no remote call.
+     */
     public boolean isCurrent() {
         return current && !store.isClosed();
     }
@@ -199,7 +265,7 @@ public final class TreeCache implements AutoCloseable {
         lock.lock();
         try {
             closed = true;
-            current = false;
+            onInterrupted();
             watch.close();
         } finally {
             lock.unlock();

@@ -501,7 +501,7 @@ class RecipesTest extends ServerTest {
             assertEquals("tree/2", received.poll(30, TimeUnit.SECONDS));
             assertEquals("tree/1 gone", received.poll(30, TimeUnit.SECONDS));
             assertEquals(2, cache.keyValues().size());
-            assertTrue(cache.isCurrent());
+            while (!cache.isCurrent()) LockSupport.parkNanos(1_000_000);
         }
     }
 
