@@ -39,6 +39,7 @@ public final class ActdJournal extends AsyncWriteJournal {
     private final EventReader reader;
     private final EventDeleter deleter;
     private final GroupCommit commits;
+    private final OutageBreaker breaker;
     private final SequenceGaps gaps = new SequenceGaps();
 
     /** A restarted actor must recover the events that its predecessor is still writing. */
@@ -56,10 +57,15 @@ public final class ActdJournal extends AsyncWriteJournal {
         this.reader = new EventReader(store, keys, serialization);
         this.deleter = new EventDeleter(store, keys);
         this.commits = new GroupCommit(store, keys);
+        this.breaker = new OutageBreaker(system, pluginId, config, "pekko.persistence.journal-plugin-fallback");
     }
 
     @Override
     public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> messages) {
+        return breaker.call(() -> writeMessages(messages));
+    }
+
+    private CompletionStage<Iterable<Optional<Exception>>> writeMessages(Iterable<AtomicWrite> messages) {
         var results = new ArrayList<Optional<Exception>>();
         var writes = new ArrayList<EventBatch.Write>();
         var first = messages.iterator().next();
@@ -82,8 +88,7 @@ public final class ActdJournal extends AsyncWriteJournal {
             }
             gaps.set(id, written, message.highestSequenceNr());
         }
-        return FutureConverters.asScala(
-                writeAll(EventBatch.split(id, previous, writes), id).thenApply(done -> results));
+        return writeAll(EventBatch.split(id, previous, writes), id).thenApply(done -> results);
     }
 
     private CompletionStage<@Nullable Void> writeAll(List<EventBatch> batches, String id) {
@@ -132,7 +137,7 @@ public final class ActdJournal extends AsyncWriteJournal {
     public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
         var snapshot = Op.get(Keys.key(keys.snapshots(id).at(from))).countOnly();
         var read = store.when().then(Op.get(keys.highest(id)), snapshot);
-        return FutureConverters.asScala(sequencer.then(id, read::commit).thenApply(found -> {
+        return breaker.call(() -> sequencer.then(id, read::commit).thenApply(found -> {
             long highest = JournalKeys.sequence(found.getResult(0));
             if (highest == 0 && from > 0 && found.getResult(1).count() == 0) {
                 throw new IllegalStateException(id + " has loaded a snapshot at sequence number " + from
@@ -148,7 +153,7 @@ public final class ActdJournal extends AsyncWriteJournal {
 
     @Override
     public Future<@Nullable Void> doAsyncDeleteMessagesTo(String id, long to) {
-        return FutureConverters.asScala(deleter.deleteTo(id, to, shared::checkNotRestored));
+        return breaker.call(() -> deleter.deleteTo(id, to, shared::checkNotRestored));
     }
 
     @Override

@@ -24,7 +24,6 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
 import scala.PartialFunction;
 import scala.concurrent.Future;
-import scala.jdk.javaapi.FutureConverters;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -40,6 +39,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
     private final Serialization serialization;
     private final JournalKeys layout;
     private final SnapshotStorage storage;
+    private final OutageBreaker breaker;
 
     /** The save whose failure Pekko is handling. */
     private @Nullable SnapshotMetadata failedSave;
@@ -54,6 +54,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
         this.serialization = SerializationExtension.get(system);
         this.layout = new JournalKeys(shared.prefix());
         this.storage = new SnapshotStorage(shared, layout);
+        this.breaker = new OutageBreaker(system, pluginId, config, "pekko.persistence.snapshot-store-plugin-fallback");
     }
 
     private static SnapshotMetadata metadata(String id, KeyValue stored) {
@@ -62,7 +63,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
 
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String id, SnapshotSelectionCriteria criteria) {
-        return FutureConverters.asScala(load(id, criteria, criteria.maxSequenceNr()));
+        return breaker.call(() -> load(id, criteria, criteria.maxSequenceNr()));
     }
 
     private CompletionStage<Optional<SelectedSnapshot>> load(String id, SnapshotSelectionCriteria criteria, long to) {
@@ -102,12 +103,15 @@ public final class ActdSnapshotStore extends SnapshotStore {
         if (snapshot instanceof Migrated migrated) {
             return doSaveAsync(migrated.original.metadata(), migrated.original.snapshot());
         }
+        return breaker.call(
+                () -> storage.save(metadata.persistenceId(), metadata.sequenceNr(), serialize(metadata, snapshot)));
+    }
+
+    private Payload serialize(SnapshotMetadata metadata, Object snapshot) {
         var payload = Payload.of(serialization, "", metadata.timestamp(), new Snapshot(snapshot));
-        if (metadata.metadata().isDefined()) {
-            payload = payload.withMetadata(
-                    Payload.of(serialization, "", 0, metadata.metadata().get()));
-        }
-        return FutureConverters.asScala(storage.save(metadata.persistenceId(), metadata.sequenceNr(), payload));
+        if (metadata.metadata().isEmpty()) return payload;
+        return payload.withMetadata(
+                Payload.of(serialization, "", 0, metadata.metadata().get()));
     }
 
     /**
@@ -128,16 +132,15 @@ public final class ActdSnapshotStore extends SnapshotStore {
         @SuppressWarnings("ReferenceEquality")
         boolean afterFailedSave = metadata == failedSave;
         if (afterFailedSave) {
-            return FutureConverters.asScala(
-                    storage.deleteUnusedChunks(metadata.persistenceId(), metadata.sequenceNr()));
+            return breaker.call(() -> storage.deleteUnusedChunks(metadata.persistenceId(), metadata.sequenceNr()));
         }
-        return FutureConverters.asScala(
-                storage.delete(metadata.persistenceId(), metadata.sequenceNr(), metadata.sequenceNr()));
+        return breaker.call(
+                () -> storage.delete(metadata.persistenceId(), metadata.sequenceNr(), metadata.sequenceNr()));
     }
 
     @Override
     public Future<@Nullable Void> doDeleteAsync(String id, SnapshotSelectionCriteria criteria) {
-        return FutureConverters.asScala(delete(id, criteria, Math.max(0, criteria.minSequenceNr())));
+        return breaker.call(() -> delete(id, criteria, Math.max(0, criteria.minSequenceNr())));
     }
 
     private CompletionStage<@Nullable Void> delete(String id, SnapshotSelectionCriteria criteria, long from) {

@@ -3,14 +3,12 @@ package io.actd.pekko.persistence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Lists;
 import io.actd.client.Bytes;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Store;
 import io.actd.junit5.ActdTest;
 import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @ActdTest
@@ -28,7 +26,8 @@ class IdIndexMigrationIT {
                 puts.add(Op.put(KEYS.highest("entity-" + i).from(), Bytes.of(JournalKeys.hex(sequence))));
             }
         }
-        for (List<Op> batch : Lists.partition(puts, 100)) {
+        for (int from = 0; from < puts.size(); from += 100) {
+            var batch = puts.subList(from, Math.min(from + 100, puts.size()));
             store.when().then(batch.toArray(Op[]::new)).commit();
         }
 

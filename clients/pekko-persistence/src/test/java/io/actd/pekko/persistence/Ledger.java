@@ -23,6 +23,9 @@ import org.apache.pekko.persistence.journal.Tagged;
 final class Ledger extends AbstractPersistentActor {
     record Write(List<?> events) {}
 
+    /** Persists each event on its own, without waiting for the one before. The last one is replied to. */
+    record WriteAsync(List<String> events) {}
+
     record Delete(long to) {}
 
     record Save(Object state) {}
@@ -110,6 +113,11 @@ final class Ledger extends AbstractPersistentActor {
                         events.add((String) (event instanceof Tagged tagged ? tagged.payload() : event));
                         if (--left[0] == 0) sender.tell(lastSequenceNr(), getSelf());
                     });
+                })
+                .match(WriteAsync.class, write -> {
+                    replyTo = getSender();
+                    for (var event : write.events) persistAsync(event, events::add);
+                    deferAsync(replyTo, sender -> sender.tell(lastSequenceNr(), getSelf()));
                 })
                 .match(Delete.class, delete -> {
                     replyTo = getSender();
