@@ -12,9 +12,12 @@ import io.actd.client.Result;
 import io.actd.client.Session;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
+import io.actd.client.Transaction;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -51,11 +54,23 @@ public final class DistributedQueue {
          * @return false if this consumer no longer holds the item; nothing is written then
          */
         public boolean complete(Op... results) {
-            return store.when(stillHeld())
+            return completion(store.when(), results).commit().succeeded();
+        }
+
+        /** Like {@link #complete}, without blocking the caller. */
+        public CompletionStage<Boolean> completeAsync(Op... results) {
+            return completion(store.async().when(), results).commit().thenApply(Result.TxnResult::succeeded);
+        }
+
+        private <R> Transaction<R> completion(Transaction<R> empty, Op... results) {
+            return empty.and(stillHeld())
                     .then(Op.delete(Keys.key(item.key())), Op.delete(Keys.key(claim.key())))
-                    .then(results)
-                    .commit()
-                    .succeeded();
+                    .then(results);
+        }
+
+        /** Like {@link #close}, without blocking the caller. */
+        public CompletionStage<Void> closeAsync() {
+            return claim.closeAsync();
         }
 
         @Override
@@ -111,7 +126,7 @@ public final class DistributedQueue {
                 var seen = store.when()
                         .then(
                                 Op.get(Keys.prefix(claims)).keysOnly(),
-                                Op.get(Keys.prefix(items)).limit(LOOK_AHEAD + countClaims()))
+                                Op.get(Keys.prefix(items)).keysOnly().limit(LOOK_AHEAD + countClaims()))
                         .commit();
                 var taken = new HashSet<String>();
                 for (var claim : seen.getResult(0).keyValues()) taken.add(name(claim, claims));
@@ -131,6 +146,15 @@ public final class DistributedQueue {
         }
     }
 
+    /**
+     * Waits for an unclaimed item and claims it, without blocking the caller. Cancelling the future ends the wait, and
+     * releases an item that was claimed at that moment. The future fails with {@link SessionLostException} if the
+     * session is lost while waiting. Before Java 21, each wait occupies a platform thread.
+     */
+    public CompletableFuture<Item> takeAsync() {
+        return Background.start(() -> take(WaitQueue.FOREVER).orElseThrow(SessionLostException::new), Item::close);
+    }
+
     private long countClaims() {
         return store.get(Op.get(Keys.prefix(claims)).countOnly()).count();
     }
@@ -139,28 +163,32 @@ public final class DistributedQueue {
         return item.key().toString().substring(prefix.length());
     }
 
+    /** @param item has no value, which is read together with the claim */
     private Optional<Item> claim(KeyValue item) {
+        var readItem = Op.get(Keys.key(item.key()));
         var key = Bytes.of(claims + name(item, items));
         var claimId = Bytes.of(Long.toHexString(session.lease()) + "-" + CLAIMS.incrementAndGet());
         Result.TxnResult claimed;
         try {
             claimed = store.when(Keys.key(key).isAbsent(), Keys.key(item.key()).hasModRevision(item.modRevision()))
-                    .then(Op.put(key, claimId).withSession(session))
-                    .otherwise(Op.get(Keys.key(key)))
+                    .then(readItem, Op.put(key, claimId).withSession(session))
+                    .otherwise(readItem, Op.get(Keys.key(key)))
                     .idempotent()
                     .commit();
         } catch (StoreException e) {
             LockHandle.deleteLater(store, session, Keys.key(key).hasValue(claimId));
             throw e;
         }
+        var found = claimed.getResult(0).first();
         if (claimed.succeeded()) {
-            return Optional.of(new Item(store, new LockHandle(store, session, key, claimed.revision()), item));
+            return found.map(whole -> new Item(store, new LockHandle(store, session, key, claimed.revision()), whole));
         }
-        return claimed.getResult(0)
+        return claimed.getResult(1)
                 .first()
                 .filter(claim ->
                         claim.value().equals(claimId)) // an earlier attempt claimed it, but the response was lost
-                .map(claim -> new Item(store, new LockHandle(store, session, key, claim.createRevision()), item));
+                .flatMap(claim -> found.map(
+                        whole -> new Item(store, new LockHandle(store, session, key, claim.createRevision()), whole)));
     }
 
     private boolean mayFreeAnItem(Change change) {
