@@ -9,6 +9,7 @@ import io.actd.client.Tls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,8 +18,17 @@ import java.util.function.Function;
  * The settings under {@code actd}, which {@code reference.conf} describes, or those of one persistence plugin.
  *
  * @param clientPath the block from which {@code client} was read
+ * @param client the endpoints, credentials and TLS files, which identify a client
  */
-record ActdSettings(String clientPath, Settings client, String prefix, String servicePrefix, Duration sessionTimeout) {
+record ActdSettings(
+        String clientPath, Settings client, Calls calls, String prefix, String servicePrefix, Duration sessionTimeout) {
+    /**
+     * How a client makes its calls.
+     *
+     * @param interceptors names of classes
+     */
+    record Calls(Duration timeout, List<String> interceptors) {}
+
     static final String TLS_EXAMPLE = "{ trusted-ca = ca.crt, certificate = shop.crt, key = shop.key }";
     static final String SERVICE_PREFIX_EXAMPLE = "\"/services/\"";
 
@@ -26,7 +36,8 @@ record ActdSettings(String clientPath, Settings client, String prefix, String se
     private static final String ENDPOINTS_EXAMPLE = "\"http://10.0.0.1:2379,http://10.0.0.2:2379\"";
     private static final String PREFIX_EXAMPLE = "\"orders/\"";
     private static final String PLUGIN_PACKAGE = ActdSettings.class.getPackageName() + ".persistence.";
-    private static final List<String> CLIENT_SETTINGS = List.of("endpoints", "user", "password", "token-file", "tls");
+    private static final List<String> CLIENT_SETTINGS =
+            List.of("endpoints", "user", "password", "token-file", "tls", "call-timeout", "interceptors");
     private static final Config NO_CREDENTIALS = ConfigFactory.parseString("""
             user = "", password = "", token-file = "", tls { trusted-ca = "", certificate = "", key = "" }
             """);
@@ -44,14 +55,21 @@ record ActdSettings(String clientPath, Settings client, String prefix, String se
         return new ActdSettings(
                 ROOT,
                 client,
+                new Calls(callTimeout(ROOT, config), interceptors(ROOT, config)),
                 read("prefix", PREFIX_EXAMPLE, config::getString),
                 read("service-prefix", SERVICE_PREFIX_EXAMPLE, config::getString),
                 read("session-timeout", "15s", path -> duration(config, path, Duration.ofSeconds(1))));
     }
 
+    ActdSettings withCallTimeout(Duration timeout) {
+        var changed = new Calls(timeout, calls.interceptors);
+        return new ActdSettings(clientPath, client, changed, prefix, servicePrefix, sessionTimeout);
+    }
+
     /**
      * Returns these settings with the endpoints and the prefix of a persistence plugin, if it has any. A plugin with
-     * its own endpoints inherits no credentials or TLS files, because they are meant for another store.
+     * its own endpoints inherits no credentials or TLS files, because they are meant for another store. It does inherit
+     * the call timeout and the interceptors.
      *
      * @param config has the plugin at the path {@code id}
      */
@@ -62,27 +80,34 @@ record ActdSettings(String clientPath, Settings client, String prefix, String se
         var block = config.getConfig(id);
         var ownPrefix = block.hasPath("prefix") ? read(id, "prefix", PREFIX_EXAMPLE, config::getString) : prefix;
         if (CLIENT_SETTINGS.stream().noneMatch(block::hasPath)) {
-            return new ActdSettings(clientPath, client, ownPrefix, servicePrefix, sessionTimeout);
+            return new ActdSettings(clientPath, client, calls, ownPrefix, servicePrefix, sessionTimeout);
         }
         if (!block.hasPath("endpoints")) {
-            var reason = "a plugin with its own user, password, token-file or tls needs it";
+            var reason = "a plugin with its own user, password, token-file, tls, call-timeout or interceptors needs it";
             throw invalid(id + ".endpoints", reason, ENDPOINTS_EXAMPLE);
         }
         var ownClient = client(id, config.withFallback(NO_CREDENTIALS.atPath(id)));
-        return new ActdSettings(id, ownClient, ownPrefix, servicePrefix, sessionTimeout);
+        var ownCalls = new Calls(
+                block.hasPath("call-timeout") ? callTimeout(id, config) : calls.timeout,
+                block.hasPath("interceptors") ? interceptors(id, config) : calls.interceptors);
+        return new ActdSettings(id, ownClient, ownCalls, ownPrefix, servicePrefix, sessionTimeout);
     }
 
     /**
-     * Throws a {@link ConfigException} if a persistence plugin anywhere in the configuration has an invalid setting.
+     * Reads the settings of all persistence plugins, anywhere in the configuration.
+     *
+     * @throws ConfigException if one of them is invalid
      */
-    void checkPlugins(Config config) {
+    List<ActdSettings> forAllPlugins(Config config) {
+        var plugins = new ArrayList<ActdSettings>();
         for (var entry : config.entrySet()) {
             var path = entry.getKey();
             if (path.endsWith(".class")
                     && isPluginClass(entry.getValue().unwrapped().toString())) {
-                forPlugin(path.substring(0, path.lastIndexOf('.')), config);
+                plugins.add(forPlugin(path.substring(0, path.lastIndexOf('.')), config));
             }
         }
+        return plugins;
     }
 
     private static boolean isPluginClass(String name) {
@@ -129,6 +154,14 @@ record ActdSettings(String clientPath, Settings client, String prefix, String se
     private static Settings client(String block, Config config) {
         var endpoints = read(block, "endpoints", ENDPOINTS_EXAMPLE, path -> endpoints(config, path));
         return withTokenFile(withLogin(withTls(endpoints, block, config), block, config), block, config);
+    }
+
+    private static Duration callTimeout(String block, Config config) {
+        return read(block, "call-timeout", "5s", path -> duration(config, path, Duration.ofMillis(1)));
+    }
+
+    private static List<String> interceptors(String block, Config config) {
+        return read(block, "interceptors", Interceptors.EXAMPLE, config::getStringList);
     }
 
     /** An environment variable is always a string, so a string may hold several endpoints. */

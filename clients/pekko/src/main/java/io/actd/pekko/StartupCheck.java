@@ -32,7 +32,9 @@ public final class StartupCheck extends AbstractExtensionId<Extension> {
                 VersionCheck.requirePluginSupported(system, config.getString(path));
             }
         }
-        ActdSettings.of(config).checkPlugins(config);
+        var defaults = ActdSettings.of(config);
+        Interceptors.constructors(system, defaults);
+        for (var plugin : defaults.forAllPlugins(config)) Interceptors.constructors(system, plugin);
         if (config.hasPath("actd.embedded")) requireEmbeddedConf(config);
         // The guide of Cluster Bootstrap assigns this list, which would leave a node without its member.
         if (config.hasPath(SET_BY_EMBEDDED_CONF)

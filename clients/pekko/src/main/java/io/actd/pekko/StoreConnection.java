@@ -1,10 +1,12 @@
 package io.actd.pekko;
 
+import io.actd.client.Settings;
 import io.actd.client.Store;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.event.Logging;
 
 /**
@@ -24,18 +26,20 @@ final class StoreConnection {
     private final AtomicBoolean restored = new AtomicBoolean();
     private volatile boolean shutsDownOnRestore;
 
-    StoreConnection(ActorSystem system, ActdSettings settings) {
+    StoreConnection(ExtendedActorSystem system, ActdSettings settings) {
         this.system = system;
         this.path = settings.clientPath();
+        var clientSettings = clientSettings(system, settings).withInterceptor(new RestoreDetector(this::onRestore));
         // The client is the first to parse the contents of the files.
-        this.client = ActdSettings.read(
-                path,
-                "tls",
-                ActdSettings.TLS_EXAMPLE,
-                tls -> Store.connect(settings.client()
-                        .withHedgeDelay(HEDGE_DELAY)
-                        .withInterceptor(new RestoreDetector(this::onRestore))));
+        this.client = ActdSettings.read(path, "tls", ActdSettings.TLS_EXAMPLE, tls -> Store.connect(clientSettings));
         system.registerOnTermination(client::close);
+    }
+
+    private static Settings clientSettings(ExtendedActorSystem system, ActdSettings settings) {
+        var client = settings.client().withTimeout(settings.calls().timeout()).withHedgeDelay(HEDGE_DELAY);
+        for (var interceptor : Interceptors.create(system, settings)) client = client.withInterceptor(interceptor);
+        for (var interceptor : ActdSetup.of(system).interceptors()) client = client.withInterceptor(interceptor);
+        return client;
     }
 
     Store client() {

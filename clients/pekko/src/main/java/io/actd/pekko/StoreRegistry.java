@@ -4,11 +4,14 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.actd.client.Settings;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.event.Logging;
 
 /** The stores of one actor system. Each is opened at its first use, and remains until the system terminates. */
 final class StoreRegistry implements Extension {
@@ -32,12 +35,19 @@ final class StoreRegistry implements Extension {
 
     // All are guarded by this.
     private final Map<Settings, StoreConnection> connections = new HashMap<>();
+    private final Map<Settings, ActdSettings> firstUsers = new HashMap<>();
     private final Map<Location, ActdStore> stores = new HashMap<>();
     private final Map<String, Location> plugins = new HashMap<>();
+    private final Set<String> checkedBreakers = new HashSet<>();
 
     private StoreRegistry(ExtendedActorSystem system) {
         this.system = system;
-        this.defaults = ActdSettings.of(system.settings().config());
+        var configured = ActdSettings.of(system.settings().config());
+        this.defaults = ActdSetup.of(system)
+                .callTimeout()
+                .map(configured::withCallTimeout)
+                .orElse(configured);
+        firstUsers.put(defaults.client(), defaults);
     }
 
     static StoreRegistry get(ClassicActorSystemProvider system) {
@@ -53,7 +63,12 @@ final class StoreRegistry implements Extension {
         var config = runtimeConfig.withFallback(system.settings().config());
         var block = config.getConfig(pluginId);
         var inherited = block.hasPath(WRITE_PLUGIN) ? writePlugin(pluginId, block) : defaults;
-        return open(register(pluginId, inherited.forPlugin(pluginId, config)));
+        var settings = register(pluginId, inherited.forPlugin(pluginId, config));
+        if (checkedBreakers.add(pluginId)) {
+            CircuitBreakerCheck.problem(pluginId, config, settings.calls().timeout())
+                    .ifPresent(Logging.getLogger(system, ActdStore.class)::warning);
+        }
+        return open(settings);
     }
 
     /**
@@ -85,6 +100,13 @@ final class StoreRegistry implements Extension {
     }
 
     private ActdStore open(ActdSettings settings) {
+        var first = firstUsers.computeIfAbsent(settings.client(), same -> settings);
+        if (!first.calls().equals(settings.calls())) {
+            throw new ConfigException.BadValue(
+                    settings.clientPath(),
+                    "it shares its client with " + first.clientPath()
+                            + ", so both need the same call-timeout and interceptors");
+        }
         var connection = connections.computeIfAbsent(settings.client(), same -> new StoreConnection(system, settings));
         return stores.computeIfAbsent(
                 Location.of(settings),
