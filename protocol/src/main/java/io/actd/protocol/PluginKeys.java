@@ -5,7 +5,7 @@ package io.actd.protocol;
  * them, and a member and its console recognize them. N is a sequence number.
  *
  * <pre>
- * state/ID                    the state; its version in the store is Pekko's revision
+ * state/ID                    the state; its version in the store is Pekko's revision, unless it was migrated
  * state-tag/TAG␀ID            written with each state of that tag
  * journal/ID␀highest          highest sequence number ever written; stays when events are deleted
  * journal/ID␀deleted          events up to this one are deleted
@@ -13,7 +13,7 @@ package io.actd.protocol;
  * journal/ID␀tags/N           the tags of one transaction, named by its last sequence number
  * journal-tag/TAG␀ID␀N        the sequence numbers in that transaction that have the tag,
  *                             and the position of the first
- * journal-id/ID               written with the first event
+ * journal-id/ID               written with the first event, and by a cleanup that keeps the sequence number
  * journal-id-complete         exists once a query has found no entity that journal-id/ lacks
  * snapshot/ID␀N               one snapshot, or the reference to its chunks
  * snapshot-chunk/ID␀N/U/B     the part of a large snapshot that begins at byte B; U is random for each save

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.typesafe.config.Config;
 import io.actd.client.AsyncStore;
+import io.actd.client.Condition;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
@@ -32,6 +33,8 @@ import scala.jdk.javaapi.FutureConverters;
  * {@link ActdReadJournal} queries the events.
  */
 public final class ActdJournal extends AsyncWriteJournal {
+    private static final String TRUST_OLD_SNAPSHOTS = "trust-old-snapshots";
+
     private final ActdStore shared;
     private final AsyncStore store;
     private final Serialization serialization;
@@ -40,6 +43,7 @@ public final class ActdJournal extends AsyncWriteJournal {
     private final EventDeleter deleter;
     private final GroupCommit commits;
     private final OutageBreaker breaker;
+    private final boolean trustsOldSnapshots;
     private final SequenceGaps gaps = new SequenceGaps();
 
     /** A restarted actor must recover the events that its predecessor is still writing. */
@@ -58,6 +62,7 @@ public final class ActdJournal extends AsyncWriteJournal {
         this.deleter = new EventDeleter(store, keys);
         this.commits = new GroupCommit(store, keys);
         this.breaker = new OutageBreaker(system, pluginId, config, "pekko.persistence.journal-plugin-fallback");
+        this.trustsOldSnapshots = config.hasPath(TRUST_OLD_SNAPSHOTS) && config.getBoolean(TRUST_OLD_SNAPSHOTS);
     }
 
     @Override
@@ -92,37 +97,51 @@ public final class ActdJournal extends AsyncWriteJournal {
     }
 
     private CompletionStage<@Nullable Void> writeAll(List<EventBatch> batches, String id) {
+        var writer = Incarnation.ofSender(context(), id);
         return sequencer.then(id, () -> {
             CompletionStage<@Nullable Void> done = completedStage(null);
-            for (var batch : batches) done = done.thenCompose(before -> write(batch));
+            for (var batch : batches) done = done.thenCompose(before -> write(batch, writer));
             return done;
         });
     }
 
-    private CompletionStage<@Nullable Void> write(EventBatch batch) {
+    private CompletionStage<@Nullable Void> write(EventBatch batch, Incarnation writer) {
         shared.checkNotRestored();
+        batch.require(writer.conditions(shared));
         return commits.commit(batch)
                 .exceptionally(failure -> {
                     throw SizeLimits.explain(failure, "the events of " + batch.id(), batch.bytes());
                 })
-                .thenCompose(succeeded -> succeeded ? completedStage(null) : onConflict(batch));
+                .thenCompose(revision -> {
+                    if (revision == 0) return onConflict(batch, writer);
+                    if (batch.previous() == 0) writer.livesWhile(keys.lifeSince(batch.id(), revision));
+                    return completedStage(null);
+                });
     }
 
-    private CompletionStage<@Nullable Void> onConflict(EventBatch batch) {
+    private CompletionStage<@Nullable Void> onConflict(EventBatch batch, Incarnation writer) {
         var id = batch.id();
         var last = batch.lastWrite();
-        return store.when()
-                .then(Op.get(Keys.key(keys.events(id).at(last.last()))), Op.get(keys.highest(id)))
+        return store.when(writer.conditions(shared).toArray(Condition[]::new))
+                .then(
+                        Op.get(Keys.key(keys.events(id).at(last.last()))),
+                        Op.get(keys.highest(id)),
+                        Op.get(keys.idEntry(id)))
                 .commit()
                 .thenCompose(found -> {
                     shared.checkNotRestored();
+                    if (!found.succeeded()) {
+                        throw new ConcurrentModificationException(
+                                "cannot write the events of " + id + ": the entity was deleted");
+                    }
                     // The key already has this value if the first response was lost.
                     if (found.getResult(0).first().map(KeyValue::value).equals(Optional.of(last.value()))) {
+                        keys.life(id, found.getResult(1), found.getResult(2)).ifPresent(writer::livesWhile);
                         return completedStage(null);
                     }
                     long highest = JournalKeys.sequence(found.getResult(1));
                     if (highest == 0 && batch.previous() == 0) {
-                        return deleter.deleteRemains(id).thenCompose(done -> write(batch));
+                        return deleter.deleteRemains(id).thenCompose(done -> write(batch, writer));
                     }
                     throw new ConcurrentModificationException("the journal of " + id + " ends at sequence number "
                             + highest + ", not at " + batch.previous() + ": "
@@ -136,8 +155,9 @@ public final class ActdJournal extends AsyncWriteJournal {
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
         var snapshot = Op.get(Keys.key(keys.snapshots(id).at(from))).countOnly();
-        var read = store.when().then(Op.get(keys.highest(id)), snapshot);
-        return breaker.call(() -> sequencer.then(id, read::commit).thenApply(found -> {
+        var read = store.when().then(Op.get(keys.highest(id)), snapshot, Op.get(keys.idEntry(id)));
+        var actor = Incarnation.recovering(context(), shared, id, from);
+        return breaker.call(() -> sequencer.then(id, read::commit).thenCompose(found -> {
             long highest = JournalKeys.sequence(found.getResult(0));
             if (highest == 0 && from > 0 && found.getResult(1).count() == 0) {
                 throw new IllegalStateException(id + " has loaded a snapshot at sequence number " + from
@@ -147,13 +167,22 @@ public final class ActdJournal extends AsyncWriteJournal {
                         + " delete the snapshot if it is obsolete");
             }
             gaps.set(id, highest, from);
-            return highest;
+            keys.life(id, found.getResult(0), found.getResult(2)).ifPresent(actor::livesWhile);
+            var loaded = actor.snapshot().orElse(null);
+            if (loaded == null) return completedStage(highest);
+            long born = found.getResult(2).first().map(KeyValue::modRevision).orElse(0L);
+            if (loaded.store().equals(shared) && found.getResult(1).count() == 0 && born > loaded.revision()) {
+                throw new ConcurrentModificationException(id + " was deleted during its recovery");
+            }
+            if (trustsOldSnapshots) return completedStage(highest);
+            return loaded.requireOfThisLife(id, shared, reader, highest).thenApply(confirmed -> highest);
         }));
     }
 
     @Override
     public Future<@Nullable Void> doAsyncDeleteMessagesTo(String id, long to) {
-        return breaker.call(() -> deleter.deleteTo(id, to, shared::checkNotRestored));
+        var life = Incarnation.ofSender(context(), id).conditions(shared);
+        return breaker.call(() -> deleter.deleteTo(id, to, life, shared::checkNotRestored));
     }
 
     @Override

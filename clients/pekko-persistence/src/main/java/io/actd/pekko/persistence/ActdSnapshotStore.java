@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import com.typesafe.config.Config;
 import io.actd.client.AsyncStore;
 import io.actd.client.KeyValue;
-import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.pekko.ActdStore;
 import io.actd.pekko.VersionCheck;
@@ -57,37 +56,31 @@ public final class ActdSnapshotStore extends SnapshotStore {
         this.breaker = new OutageBreaker(system, pluginId, config, "pekko.persistence.snapshot-store-plugin-fallback");
     }
 
+    private Incarnation sender(String id) {
+        return Incarnation.ofSender(context(), id);
+    }
+
     private static SnapshotMetadata metadata(String id, KeyValue stored) {
         return new SnapshotMetadata(id, Numbered.sequence(stored), SnapshotStorage.timeMillis(stored));
     }
 
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String id, SnapshotSelectionCriteria criteria) {
-        return breaker.call(() -> load(id, criteria, criteria.maxSequenceNr()));
+        var actor = sender(id);
+        actor.loaded(null);
+        return breaker.call(() -> load(actor, id, criteria, criteria.maxSequenceNr()));
     }
 
-    private CompletionStage<Optional<SelectedSnapshot>> load(String id, SnapshotSelectionCriteria criteria, long to) {
-        return newest(id, Math.max(0, criteria.minSequenceNr()), to).thenCompose(stored -> {
+    private CompletionStage<Optional<SelectedSnapshot>> load(
+            Incarnation actor, String id, SnapshotSelectionCriteria criteria, long to) {
+        return storage.newestKey(id, Math.max(0, criteria.minSequenceNr()), to).thenCompose(stored -> {
             if (stored.isEmpty()) return completedStage(Optional.empty());
             var metadata = metadata(id, stored.get());
-            if (!criteria.matches(metadata)) return load(id, criteria, metadata.sequenceNr() - 1);
-            return storage.load(id, stored.get())
+            if (!criteria.matches(metadata)) return load(actor, id, criteria, metadata.sequenceNr() - 1);
+            return storage.load(actor, id, stored.get())
                     .thenCompose(payload -> payload.isEmpty()
-                            ? load(id, criteria, to)
+                            ? load(actor, id, criteria, to)
                             : completedStage(Optional.of(deserialize(metadata, payload.get()))));
-        });
-    }
-
-    private CompletionStage<Optional<KeyValue>> newest(String id, long from, long to) {
-        if (to < from) return completedStage(Optional.empty());
-        var last = Op.get(layout.snapshots(id).between(from, to))
-                .keysOnly()
-                .order(Op.Order.KEY_DESCENDING)
-                .limit(1);
-        return store.get(last).thenCompose(listed -> {
-            if (listed.keyValues().isEmpty()) return completedStage(Optional.empty());
-            return store.get(Op.get(Keys.key(listed.keyValues().get(0).key())))
-                    .thenCompose(found -> found.count() == 0 ? newest(id, from, to) : completedStage(found.first()));
         });
     }
 
@@ -103,8 +96,8 @@ public final class ActdSnapshotStore extends SnapshotStore {
         if (snapshot instanceof Migrated migrated) {
             return doSaveAsync(migrated.original.metadata(), migrated.original.snapshot());
         }
-        return breaker.call(
-                () -> storage.save(metadata.persistenceId(), metadata.sequenceNr(), serialize(metadata, snapshot)));
+        var id = metadata.persistenceId();
+        return breaker.call(() -> storage.save(sender(id), id, metadata.sequenceNr(), serialize(metadata, snapshot)));
     }
 
     private Payload serialize(SnapshotMetadata metadata, Object snapshot) {
@@ -134,20 +127,21 @@ public final class ActdSnapshotStore extends SnapshotStore {
         if (afterFailedSave) {
             return breaker.call(() -> storage.deleteUnusedChunks(metadata.persistenceId(), metadata.sequenceNr()));
         }
-        return breaker.call(
-                () -> storage.delete(metadata.persistenceId(), metadata.sequenceNr(), metadata.sequenceNr()));
+        var id = metadata.persistenceId();
+        return breaker.call(() -> storage.delete(sender(id), id, metadata.sequenceNr(), metadata.sequenceNr()));
     }
 
     @Override
     public Future<@Nullable Void> doDeleteAsync(String id, SnapshotSelectionCriteria criteria) {
-        return breaker.call(() -> delete(id, criteria, Math.max(0, criteria.minSequenceNr())));
+        return breaker.call(() -> delete(sender(id), id, criteria, Math.max(0, criteria.minSequenceNr())));
     }
 
-    private CompletionStage<@Nullable Void> delete(String id, SnapshotSelectionCriteria criteria, long from) {
+    private CompletionStage<@Nullable Void> delete(
+            Incarnation actor, String id, SnapshotSelectionCriteria criteria, long from) {
         long to = criteria.maxSequenceNr();
         if (to < from) return completedStage(null);
         if (criteria.maxTimestamp() == Long.MAX_VALUE && criteria.minTimestamp() <= 0) {
-            return storage.delete(id, from, to);
+            return storage.delete(actor, id, from, to);
         }
         var read = Op.get(layout.snapshots(id).between(from, to));
         return SizeLimits.readPage(KEYS_PER_PAGE, count -> store.when().then(read.limit(count)))
@@ -157,12 +151,12 @@ public final class ActdSnapshotStore extends SnapshotStore {
                     for (var stored : page) {
                         long sequence = Numbered.sequence(stored);
                         if (criteria.matches(metadata(id, stored))) {
-                            all = all.thenCompose(before -> storage.delete(id, sequence, sequence));
+                            all = all.thenCompose(before -> storage.delete(actor, id, sequence, sequence));
                         }
                     }
                     if (!found.getResult(0).hasMore()) return all;
                     long next = Numbered.sequence(page.get(page.size() - 1)) + 1;
-                    return all.thenCompose(before -> delete(id, criteria, next));
+                    return all.thenCompose(before -> delete(actor, id, criteria, next));
                 });
     }
 }

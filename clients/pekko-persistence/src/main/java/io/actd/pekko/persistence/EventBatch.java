@@ -87,6 +87,7 @@ final class EventBatch {
     private final List<Write> writes = new ArrayList<>();
     private final Map<String, List<Long>> tags = new TreeMap<>();
     private long bytes;
+    private List<Condition> life = List.of();
 
     private EventBatch(String id, long previous) {
         this.id = id;
@@ -145,6 +146,11 @@ final class EventBatch {
         return bytes + (long) ops() * sortKey.length();
     }
 
+    /** Sets the conditions under which the writer's {@link Incarnation} may still write. */
+    void require(List<Condition> conditions) {
+        life = conditions;
+    }
+
     Write lastWrite() {
         return writes.get(writes.size() - 1);
     }
@@ -157,9 +163,11 @@ final class EventBatch {
      */
     Op.Txn txn(JournalKeys keys, Map<String, Integer> positions) {
         var highest = keys.highest(id);
-        List<Condition> conditions = previous == 0
-                ? List.of(highest.isAbsent(), keys.tagsOf(id).all().isAbsent())
-                : List.of(highest.hasValue(JournalKeys.hex(previous)));
+        var conditions = new ArrayList<>(life);
+        conditions.addAll(
+                previous == 0
+                        ? List.of(highest.isAbsent(), keys.tagsOf(id).all().isAbsent())
+                        : List.of(highest.hasValue(JournalKeys.hex(previous))));
         long last = lastWrite().last;
         var puts = new ArrayList<Op>();
         for (var write : writes) puts.add(Op.put(keys.events(id).at(write.last), write.value));

@@ -26,16 +26,18 @@ record EventDeleter(AsyncStore store, JournalKeys keys) {
     /**
      * Deletes the events up to a sequence number, inclusive. The highest sequence number remains.
      *
+     * @param life nothing is deleted unless these conditions hold
      * @param checkNotRestored runs after a read, because a restore may have removed the snapshot that replaces the
      *     events
      */
-    CompletionStage<@Nullable Void> deleteTo(String id, long to, Runnable checkNotRestored) {
+    CompletionStage<@Nullable Void> deleteTo(String id, long to, List<Condition> life, Runnable checkNotRestored) {
         var deleted = keys.deleted(id);
-        return store.when()
+        return store.when(life.toArray(Condition[]::new))
                 .then(Op.get(keys.highest(id)), Op.get(deleted))
                 .commit()
                 .thenCompose(known -> {
                     checkNotRestored.run();
+                    if (!known.succeeded()) return completedStage(null);
                     var highest = known.getResult(0).first();
                     if (highest.isEmpty()) return completedStage(null);
                     var sameEntity = keys.sameEntity(id, highest.get());
@@ -51,29 +53,55 @@ record EventDeleter(AsyncStore store, JournalKeys keys) {
                             .commit()
                             .thenCompose(done -> done.succeeded()
                                     ? deleteTagEntries(id, 0, end, sameEntity)
-                                    : deleteTo(id, to, checkNotRestored));
+                                    : deleteTo(id, to, life, checkNotRestored));
                 });
     }
 
     /**
-     * Deletes all keys that the journal and the snapshot store have for the ID. The transaction has a condition and is
-     * not idempotent, because neither a delayed request nor a retry may delete a new entity with the same ID.
+     * Deletes all keys that the journal has for the ID. The transaction has a condition and is not idempotent, because
+     * neither a delayed request nor a retry may delete a new entity with the same ID.
+     *
+     * @param withSnapshots whether the same transaction deletes the snapshots in this store
      */
-    CompletionStage<@Nullable Void> deleteAll(String id) {
+    CompletionStage<@Nullable Void> deleteAll(String id, boolean withSnapshots) {
         var highest = keys.highest(id);
         return store.get(Op.get(highest))
                 .thenCompose(found -> store.when(found.first()
                                 .map(stored -> keys.sameEntity(id, stored))
                                 .orElse(highest.isAbsent()))
-                        .then(
-                                Op.delete(highest),
-                                Op.delete(keys.deleted(id)),
-                                Op.delete(keys.events(id).all()),
-                                Op.delete(keys.snapshots(id).all()),
-                                Op.delete(keys.snapshotChunks(id, 0, Long.MAX_VALUE)),
-                                Op.delete(Keys.key(keys.idIndex().concat(id))))
+                        .then(Op.delete(highest), Op.delete(keys.deleted(id)), Op.delete(keys.idEntry(id)))
+                        .then(deleteContent(id, withSnapshots))
                         .commit())
-                .thenCompose(done -> done.succeeded() ? completeDeleteAll(id) : deleteAll(id));
+                .thenCompose(done -> done.succeeded() ? completeDeleteAll(id) : deleteAll(id, withSnapshots));
+    }
+
+    /** Like {@link #deleteAll}, but the entity's next life continues after its highest sequence number. */
+    CompletionStage<@Nullable Void> deleteAllButSequence(String id, boolean withSnapshots) {
+        var highest = keys.highest(id);
+        return store.get(Op.get(highest)).thenCompose(found -> {
+            long end = JournalKeys.sequence(found);
+            if (end == 0) return deleteAll(id, withSnapshots);
+            var stored = found.first().orElseThrow();
+            var sameEntity = keys.sameEntity(id, stored);
+            var endLife = Op.put(keys.idEntry(id).from(), Bytes.EMPTY);
+            return store.when(highest.hasModRevision(stored.modRevision()))
+                    .then(endLife, Op.put(keys.deleted(id).from(), stored.value()))
+                    .then(deleteContent(id, withSnapshots))
+                    // This stops a busy actor, which could otherwise get ahead of every attempt.
+                    .otherwise(new Op.Txn(List.of(sameEntity), List.of(endLife), List.of()))
+                    .commit()
+                    .thenCompose(done -> done.succeeded()
+                            ? deleteTagEntries(id, 0, end, sameEntity)
+                            : deleteAllButSequence(id, withSnapshots));
+        });
+    }
+
+    private Op[] deleteContent(String id, boolean withSnapshots) {
+        var events = keys.events(id).all();
+        var ranges = withSnapshots
+                ? Stream.of(events, keys.snapshots(id).all(), keys.snapshotChunks(id, 0, Long.MAX_VALUE))
+                : Stream.of(events);
+        return ranges.map(Op::delete).toArray(Op[]::new);
     }
 
     /**

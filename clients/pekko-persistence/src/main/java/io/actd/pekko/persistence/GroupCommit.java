@@ -23,7 +23,7 @@ final class GroupCommit {
     /** With fewer requests in flight, a write is sent at once. */
     private static final int BUSY_REQUESTS = 2;
 
-    private record Write(EventBatch batch, CompletableFuture<Boolean> succeeded) {}
+    private record Write(EventBatch batch, CompletableFuture<Long> revision) {}
 
     private final AsyncStore store;
     private final JournalKeys keys;
@@ -39,8 +39,8 @@ final class GroupCommit {
         this.keys = keys;
     }
 
-    /** Returns whether the batch's conditions held. A persistence ID may have only one batch in progress. */
-    CompletionStage<Boolean> commit(EventBatch batch) {
+    /** Returns the revision of the write, or 0 if its conditions failed. An ID may have only one batch in progress. */
+    CompletionStage<Long> commit(EventBatch batch) {
         var write = new Write(batch, new CompletableFuture<>());
         List<Write> full;
         synchronized (this) {
@@ -54,7 +54,7 @@ final class GroupCommit {
         }
         send(full);
         send(takeUnlessBusy());
-        return write.succeeded;
+        return write.revision;
     }
 
     private synchronized List<Write> takeUnlessBusy() {
@@ -103,11 +103,11 @@ final class GroupCommit {
                     var result = sorted.size() == 1
                             ? done
                             : (Result.TxnResult) done.results().get(i);
-                    write.succeeded.complete(result.succeeded());
+                    write.revision.complete(result.succeeded() ? done.revision() : 0);
                 } else if (sorted.size() == 1
                         || failure instanceof StoreUnavailableException
                         || failure instanceof OutcomeUnknownException) {
-                    write.succeeded.completeExceptionally(failure);
+                    write.revision.completeExceptionally(failure);
                 } else {
                     // The store may have rejected the group for its size, or for the quota or permissions of one ID.
                     request(List.of(write));

@@ -64,6 +64,27 @@ record JournalKeys(String prefix) {
         return highest(id).hasCreateRevision(highest.createRevision());
     }
 
+    /**
+     * Holds until a cleanup ends the entity's present life, even one that keeps the sequence number. Such a cleanup
+     * writes the {@link #idEntry} again, which only entities of the first release can lack.
+     *
+     * @return empty if the entity has had no event
+     */
+    Optional<Condition> life(String id, Result.GetResult highest, Result.GetResult idEntry) {
+        return highest.first().filter(stored -> sequence(stored) > 0).map(stored -> idEntry.first()
+                .map(entry -> lifeSince(id, entry.modRevision()))
+                .orElseGet(() -> sameEntity(id, stored)));
+    }
+
+    /** The {@link #life} that has begun at a revision of the store. */
+    Condition lifeSince(String id, long revision) {
+        return idEntry(id).hasModRevision(revision);
+    }
+
+    Keys idEntry(String id) {
+        return Keys.key(idIndex().concat(id));
+    }
+
     Keys deleted(String id) {
         return Keys.key(journal(id, PluginKeys.DELETED));
     }

@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param tag the tag of a durable state; empty for none
  * @param serializer the serializer's ID in the actor system's configuration; 0 if there is no object
  * @param revision the revision that the writer gave a durable state; 0 for snapshots and in format version 1
- * @param writer the random ID of the plugin instance that wrote a durable state
- * @param metadata the metadata of a snapshot, such as that of replicated event sourcing; null for none
+ * @param writer the random ID of the plugin instance that wrote a durable state; for a snapshot, see
+ *     {@link SnapshotStorage}
+ * @param metadata the metadata of a snapshot, such as that of replicated event sourcing, or that of a
+ *     {@link StoredState}; null for none
  */
 record Payload(
         long time,

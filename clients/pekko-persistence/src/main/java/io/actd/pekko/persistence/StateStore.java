@@ -35,9 +35,9 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Durable state. Each id has one key, which only {@link #deleteKeys} deletes, so its version in the store is Pekko's
- * revision of the state. Offsets of changes are revisions of the store. If a state changes several times before a
- * reader gets to it, the reader may see only the newest value.
+ * Durable state. Each id has one key, which only {@link #deleteKeys} deletes, so its version in the store gives Pekko's
+ * revision of the {@link StoredState}. Offsets of changes are revisions of the store. If a state changes several times
+ * before a reader gets to it, the reader may see only the newest value.
  *
  * <p>The queries by slices need no index, because the keys of one entity type are adjacent. Their offsets are of the
  * class {@link SliceOffset}.
@@ -59,6 +59,7 @@ final class StateStore
     private final String tags;
     private final long writer = new SecureRandom().nextLong();
     private final PerIdSequencer sequencer = new PerIdSequencer();
+    private final StateLives lives = new StateLives();
 
     StateStore(ExtendedActorSystem system, ActdStore shared) {
         this.shared = shared;
@@ -73,12 +74,24 @@ final class StateStore
 
     @Override
     public CompletionStage<GetObjectResult<Object>> getObject(String id) {
-        return sequencer.then(id, () -> store.get(states + id)).thenApply(found -> {
-            if (found.isEmpty()) return new GetObjectResult<>(Optional.empty(), 0);
-            var payload = Payload.of(found.get().value());
+        return read(id).thenApply(found -> {
+            var payload = found.payload();
             Optional<Object> state = payload.isEmpty() ? Optional.empty() : Optional.of(payload.object(serialization));
-            return new GetObjectResult<>(state, found.get().version());
+            return new GetObjectResult<>(state, found.revision());
         });
+    }
+
+    CompletionStage<StoredState> read(String id) {
+        return sequencer.then(id, () -> store.get(states + id).thenApply(found -> {
+            lives.seen(id, found.map(KeyValue::createRevision).orElse(0L));
+            return found.map(StoredState::of).orElse(StoredState.NONE);
+        }));
+    }
+
+    /** Stores a state with any revision. Fails if the ID already has another. */
+    CompletionStage<Done> create(String id, StoredState state) {
+        shared.checkNotRestored();
+        return replace(id, 0, "", state.asFirstVersion());
     }
 
     @Override
@@ -126,8 +139,10 @@ final class StateStore
     private CompletionStage<Done> write(String id, long revision, Function<String, Payload> change) {
         return sequencer.then(id, () -> store.get(states + id).thenCompose(found -> {
             shared.checkNotRestored();
-            var old = found.map(state -> Payload.of(state.value())).orElse(Payload.none(""));
-            long stored = found.map(KeyValue::version).orElse(0L);
+            found.ifPresent(key -> lives.requireSame(id, key));
+            var state = found.map(StoredState::of).orElse(StoredState.NONE);
+            var old = state.payload();
+            long stored = state.revision();
             if (revision != stored + 1 && !continuesOwnWrites(old, revision)) {
                 throw new ConcurrentModificationException(
                         "revision " + revision + " of " + id + " does not follow what is stored, revision " + stored);
@@ -136,7 +151,7 @@ final class StateStore
                     id,
                     found.map(KeyValue::modRevision).orElse(0L),
                     old.tag(),
-                    change.apply(old.tag()).asState(revision, writer));
+                    state.followedBy(change.apply(old.tag()).asState(revision, writer)));
         }));
     }
 
@@ -157,6 +172,13 @@ final class StateStore
             // The key already has this value if the first response was lost.
             if (done.succeeded()
                     || done.getResult(0).first().map(KeyValue::value).equals(Optional.of(value))) {
+                if (modRevision == 0) {
+                    lives.seen(
+                            id,
+                            done.succeeded()
+                                    ? done.revision()
+                                    : done.getResult(0).keyValues().get(0).createRevision());
+                }
                 return Done.getInstance();
             }
             throw new ConcurrentModificationException("another writer has changed " + id);
@@ -180,13 +202,15 @@ final class StateStore
         return store.get(Op.get(states + id).at(revision)).thenApply(found -> found.first()
                 .filter(state -> state.modRevision() == indexEntry.modRevision())
                 .flatMap(state -> {
-                    var payload = Payload.of(state.value());
-                    if (!payload.tag().equals(tag)) return Optional.empty();
-                    return Optional.of(change(id, state.version(), payload, new Sequence(state.modRevision())));
+                    var stored = StoredState.of(state);
+                    if (!stored.payload().tag().equals(tag)) return Optional.empty();
+                    return Optional.of(change(id, stored, new Sequence(state.modRevision())));
                 }));
     }
 
-    private DurableStateChange<Object> change(String id, long revision, Payload payload, Offset offset) {
+    private DurableStateChange<Object> change(String id, StoredState stored, Offset offset) {
+        long revision = stored.revision();
+        var payload = stored.payload();
         return payload.isEmpty()
                 ? new DeletedDurableState<>(id, revision, offset, payload.time())
                 : new UpdatedDurableState<>(id, revision, payload.object(serialization), offset, payload.time());
@@ -258,7 +282,7 @@ final class StateStore
     private DurableStateChange<Object> sliceChange(KeyValue state) {
         var offset = sliceOffset(state);
         try {
-            return change(offset.persistenceId(), state.version(), Payload.of(state.value()), offset);
+            return change(offset.persistenceId(), StoredState.of(state), offset);
         } catch (Exception e) { // Scala also throws checked ones
             throw new IllegalStateException(
                     "failed to read the state of " + offset.persistenceId() + "; to skip it, continue after the offset "

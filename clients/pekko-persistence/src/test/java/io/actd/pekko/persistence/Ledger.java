@@ -20,7 +20,7 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.journal.Tagged;
 
 /** A persistent actor that persists the events it receives and then replies. */
-final class Ledger extends AbstractPersistentActor {
+class Ledger extends AbstractPersistentActor {
     record Write(List<?> events) {}
 
     /** Persists each event on its own, without waiting for the one before. The last one is replied to. */
