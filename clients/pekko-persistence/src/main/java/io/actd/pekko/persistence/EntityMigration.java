@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.ActorSystem;
@@ -149,10 +150,15 @@ record EntityMigration(ActorSystem system, MigrationEndpoint source, MigrationEn
         return snapshot == null ? -1 : snapshot.metadata().sequenceNr();
     }
 
-    /** Not every class implements {@code equals}, and not every serializer is deterministic. */
     private boolean same(Object original, Object copy) {
+        return same(original, copy, this::serialize);
+    }
+
+    /** Not every class implements {@code equals}, and not every serializer is deterministic. */
+    static boolean same(Object original, Object copy, Function<Object, byte[]> serialize) {
         return original.equals(copy)
-                || (original.getClass() == copy.getClass() && Arrays.equals(serialize(original), serialize(copy)));
+                || (original.getClass() == copy.getClass()
+                        && Arrays.equals(serialize.apply(original), serialize.apply(copy)));
     }
 
     private byte[] serialize(Object object) {
@@ -161,7 +167,7 @@ record EntityMigration(ActorSystem system, MigrationEndpoint source, MigrationEn
                 .get();
     }
 
-    private static void check(boolean condition, String problem) {
+    static void check(boolean condition, String problem) {
         if (!condition) throw new MismatchException(problem);
     }
 

@@ -2,7 +2,6 @@ package io.actd.pekko.persistence;
 
 import static io.actd.pekko.persistence.EntityMigration.join;
 
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -10,12 +9,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.query.EventEnvelope;
@@ -25,15 +22,13 @@ import org.apache.pekko.stream.javadsl.Sink;
 /**
  * Copies events and snapshots from one set of Pekko's persistence plugins to another, and verifies the copy. It keeps
  * sequence numbers and tags, and also timestamps if the target is actd. It never changes the source. No application may
- * use either side meanwhile.
+ * use either side meanwhile. {@link DurableStateMigration} copies durable states.
  *
  * <pre>{@code
  * new JournalMigration(system, Plugins.JDBC, Plugins.ACTD).run(Map.of("sale", 2000L), Set.of(), System.out::println);
  * }</pre>
  */
 public final class JournalMigration {
-    private static final int PARALLELISM = 8;
-
     /** The IDs of the plugins of one side, which are their paths in the configuration. */
     public record Plugins(String journal, String readJournal, String snapshotStore) {
         /** The plugins of this module. */
@@ -65,7 +60,15 @@ public final class JournalMigration {
         }
     }
 
-    private record Copied(long events, long snapshots) {}
+    private record Copied(long events, long snapshots) {
+        Progress addTo(Progress before) {
+            return new Progress(
+                    before.verifiedEntities + 1,
+                    before.totalEntities,
+                    before.copiedEvents + events,
+                    before.copiedSnapshots + snapshots);
+        }
+    }
 
     private final ActorSystem system;
     private final MigrationEndpoint source;
@@ -141,25 +144,22 @@ public final class JournalMigration {
         notCopied.forEach(event -> ids.add(event.id));
         join(source.ids().runForeach(ids::add, system));
 
-        forAll(ids, JournalMigration::checkTarget, checked -> {});
-        var progress = forAll(ids, entity -> copy(entity, tagged, notCopied), onProgress);
+        MigrationLoop.checkAll(ids, id -> entity(id).checkTarget());
+        var progress = new AtomicReference<>(new Progress(0, ids.size(), 0, 0));
+        MigrationLoop.forAll(
+                ids,
+                id -> copy(entity(id), tagged, notCopied),
+                copied -> onProgress.accept(progress.updateAndGet(copied::addTo)));
         var offsets = new HashMap<String, Offset>();
         tagged.forEach((tag, events) -> {
             events.removeAll(notCopied);
             verifyTag(tag, events, ids).ifPresent(last -> offsets.put(tag, last));
         });
-        return new Report(progress, Map.copyOf(offsets));
+        return new Report(Objects.requireNonNull(progress.get()), Map.copyOf(offsets));
     }
 
-    private static Copied checkTarget(EntityMigration entity) {
-        try {
-            entity.checkTarget();
-            return new Copied(0, 0);
-        } catch (IllegalStateException | CompletionException e) {
-            if (!(unwrap(e) instanceof EntityMigration.MismatchException mismatch)) throw e;
-            throw new IllegalStateException(
-                    mismatch.getMessage() + "; the target must be empty, and this run has copied nothing", e);
-        }
+    private EntityMigration entity(String id) {
+        return new EntityMigration(system, source, target, id);
     }
 
     private static Copied copy(EntityMigration entity, Map<String, Set<EventId>> tagged, Set<EventId> notCopied) {
@@ -170,49 +170,6 @@ public final class JournalMigration {
                         .collect(Collectors.toSet()),
                 sequence -> notCopied.remove(new EventId(entity.id(), sequence)));
         return new Copied(events, entity.copySnapshots());
-    }
-
-    private Progress forAll(Set<String> ids, Function<EntityMigration, Copied> step, Consumer<Progress> onProgress) {
-        var progress = new Progress(0, ids.size(), 0, 0);
-        var threads = Executors.newFixedThreadPool(PARALLELISM);
-        var running = new ArrayDeque<CompletableFuture<Copied>>();
-        try {
-            for (var rest = ids.iterator(); rest.hasNext() || !running.isEmpty(); ) {
-                while (rest.hasNext() && running.size() < PARALLELISM) {
-                    var id = rest.next();
-                    running.add(CompletableFuture.supplyAsync(() -> forEntity(id, step), threads));
-                }
-                var copied = running.remove().join();
-                progress = new Progress(
-                        progress.verifiedEntities + 1,
-                        ids.size(),
-                        progress.copiedEvents + copied.events,
-                        progress.copiedSnapshots + copied.snapshots);
-                onProgress.accept(progress);
-            }
-            return progress;
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof IllegalStateException cause ? cause : e;
-        } finally {
-            threads.shutdown();
-            // The next run must not overlap with this one.
-            for (var copy : running) copy.handle((copied, failure) -> true).join();
-        }
-    }
-
-    private static Throwable unwrap(Exception e) {
-        return e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
-    }
-
-    private Copied forEntity(String id, Function<EntityMigration, Copied> step) {
-        try {
-            return step.apply(new EntityMigration(system, source, target, id));
-        } catch (Exception e) { // Scala also throws checked ones
-            var cause = unwrap(e);
-            throw new IllegalStateException(
-                    "cannot migrate " + id + ": " + Objects.requireNonNullElse(cause.getMessage(), cause.toString()),
-                    cause);
-        }
     }
 
     /** Returns the last offset of the tag in the target. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** The source or the target of a migration. Its methods block, and are thread-safe. */
 final class MigrationEndpoint {
     /** Plugins have shorter timeouts of their own. This one ends the wait for a plugin that has not started. */
-    private static final long TIMEOUT_MINUTES = 2;
+    static final long TIMEOUT_MINUTES = 2;
 
     private static final String JDBC_READ_JOURNAL = "org.apache.pekko.persistence.jdbc.query.JdbcReadJournalProvider";
 

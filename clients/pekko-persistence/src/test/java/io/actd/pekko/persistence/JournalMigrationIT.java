@@ -1,5 +1,7 @@
 package io.actd.pekko.persistence;
 
+import static io.actd.pekko.persistence.DurableStateMigration.ACTD;
+import static io.actd.pekko.persistence.DurableStateMigration.JDBC;
 import static io.actd.pekko.persistence.EntityMigration.join;
 import static org.apache.pekko.actor.typed.javadsl.Adapter.spawnAnonymous;
 import static org.apache.pekko.actor.typed.javadsl.Adapter.toClassic;
@@ -43,6 +45,11 @@ import org.apache.pekko.persistence.journal.EventAdapter;
 import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.UpdatedDurableState;
+import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
+import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
+import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
@@ -115,7 +122,9 @@ class JournalMigrationIT {
                 slick.db { url = "%s", driver = org.postgresql.Driver, numThreads = 2, maxConnections = 2, minConnections = 1 }
                 jdbc-journal = ${adapters} { slick = ${slick} }
                 other-query { class = io.actd.pekko.persistence.ActdReadJournalProvider, write-plugin = actd.journal }
+                other-state { class = io.actd.pekko.persistence.ActdStateStoreProvider, prefix = ${actd.prefix}other/ }
                 jdbc-snapshot-store.slick = ${slick}
+                jdbc-durable-state-store { slick = ${slick}, refreshInterval = 20ms, durable-state-sequence-retrieval { query-delay = 20ms, ask-timeout = 1m } }
                 pekko.projection.jdbc { dialect = postgres-dialect, blocking-jdbc-dispatcher.thread-pool-executor.fixed-pool-size = 4 }
                 jdbc-read-journal { slick = ${slick}, max-buffer-size = 50, refresh-interval = 20ms, journal-sequence-retrieval { query-delay = 20ms, ask-timeout = 1m } }
                 """.formatted(postgres.url()));
@@ -125,7 +134,7 @@ class JournalMigrationIT {
     /** The rows keep their ascending numbers, on which a running read journal relies. */
     private void emptyDatabase() {
         join(SchemaUtils.createIfNotExists(jdbc));
-        join(SchemaUtils.applyScript("TRUNCATE event_journal, event_tag, snapshot", jdbc));
+        join(SchemaUtils.applyScript("TRUNCATE event_journal, event_tag, snapshot, durable_state", jdbc));
     }
 
     @AfterEach
@@ -188,6 +197,88 @@ class JournalMigrationIT {
         assertEquals(List.of("snapshot b", "c", "adapted", "d"), recovered(jdbc, "cart"));
         assertEquals(3, Ledger.write(Ledger.of(jdbc, "emptied"), "c"));
         assertEquals(List.of("c"), recovered(jdbc, "emptied"));
+    }
+
+    @SuppressWarnings("unchecked")
+    private DurableStateUpdateStore<Object> states(String pluginId) {
+        return DurableStateStoreRegistry.get(jdbc).getDurableStateStoreFor(DurableStateUpdateStore.class, pluginId);
+    }
+
+    private DurableStateMigration.Report migrateStates(String from, String to, Map<String, String> tagsById) {
+        return new DurableStateMigration(jdbc, from, to).run(tagsById, progress -> {});
+    }
+
+    private static Map<String, String> tagsOfTheGuide() throws IOException, SQLException {
+        var sql = lineOfGuide("migrate-a-pekko-journal.md", "FROM durable_state");
+        try (var connection = DriverManager.getConnection(postgres.url());
+                var rows = connection.createStatement().executeQuery(sql)) {
+            var tags = new HashMap<String, String>();
+            while (rows.next()) tags.put(rows.getString(1), rows.getString(2));
+            return tags;
+        }
+    }
+
+    @Test
+    void durableStatesInAndOutAgain_keepRevisionsAndTags() throws Exception {
+        for (int revision = 1; revision <= 3; revision++) {
+            join(states(JDBC).upsertObject("cart|a", revision, "a" + revision, "sale"));
+        }
+        join(states(JDBC).upsertObject("cart|b", 1, "b", ""));
+        join(states(JDBC).upsertObject("cart|c", 1, "c", "sale"));
+        var tags = tagsOfTheGuide();
+        var interrupted = new DurableStateMigration(jdbc, JDBC, ACTD);
+        interrupted.run(Map.of("cart|a", "sale"), progress -> {});
+        var report = migrateStates(JDBC, ACTD, tags);
+        assertEquals(new DurableStateMigration.Progress(3, 3, 2), report.progress());
+
+        var store = (StateStore) states(ACTD);
+        assertEquals(new GetObjectResult<>(Optional.of("a3"), 3), join(store.getObject("cart|a")));
+        assertThrows(CompletionException.class, () -> join(store.upsertObject("cart|a", 2, "stale", "sale")));
+        join(store.upsertObject("cart|a", 4, "a4", "sale"));
+        for (var changes : List.of(
+                store.currentChanges("sale", report.lastOffsets().get("sale")),
+                store.currentChangesBySlices("cart", 0, 1023, Offset.noOffset()).drop(2))) {
+            var all = join(changes.runWith(Sink.seq(), jdbc));
+            assertEquals(
+                    List.of(4L),
+                    all.stream()
+                            .map(change -> ((UpdatedDurableState<?>) change).revision())
+                            .toList());
+        }
+        join(store.deleteObject("cart|c", 2));
+        assertStatesFail("cannot migrate cart|a: the target has revision 4, but the source 3", JDBC, ACTD, tags);
+        assertStatesFail("cannot migrate cart|a: source and target differ in the state", ACTD, JDBC, Map.of());
+
+        emptyDatabase();
+        join(states(JDBC).upsertObject("cart|a", 1, "a4", "sale")); // as after an interruption
+        assertEquals(
+                new DurableStateMigration.Progress(3, 3, 2),
+                migrateStates(ACTD, JDBC, Map.of()).progress());
+        assertEquals(Map.of("cart|a", "sale", "cart|b", ""), tagsOfTheGuide());
+        assertEquals(
+                new GetObjectResult<>(Optional.of("a4"), 4), join(states(JDBC).getObject("cart|a")));
+
+        migrateStates(ACTD, "other-state", Map.of());
+        assertEquals(
+                new GetObjectResult<>(Optional.empty(), 2),
+                join(states("other-state").getObject("cart|c")));
+    }
+
+    @Test
+    void durableStatesThatCannotBeCopied_failTheMigration() {
+        assertThrows(IllegalArgumentException.class, () -> migrateStates(ACTD, ACTD, Map.of()));
+        assertThrows(IllegalArgumentException.class, () -> migrateStates(JDBC, ACTD, Map.of()));
+        assertStatesFail("cannot migrate p: the source has no such state", JDBC, ACTD, Map.of("p", ""));
+        join(states(JDBC).upsertObject("p", 1, "p", "sale"));
+        migrateStates(JDBC, ACTD, Map.of("p", ""));
+        assertStatesFail("differ in the tag", JDBC, ACTD, Map.of("p", "sale"));
+        join(SchemaUtils.applyScript("UPDATE durable_state SET state_serial_id = 987654", jdbc));
+        assertStatesFail("cannot deserialize", JDBC, "other-state", Map.of("p", "sale"));
+    }
+
+    private void assertStatesFail(String text, String from, String to, Map<String, String> tagsById) {
+        var failure = assertThrows(IllegalStateException.class, () -> migrateStates(from, to, tagsById));
+        assertTrue(failure.getMessage().contains(text), failure.getMessage());
     }
 
     @Test
