@@ -1,6 +1,6 @@
 package io.actd.actors;
 
-import io.actd.actors.api.TransferReason;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.actors.health.Verdict.Handover;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.Voters;

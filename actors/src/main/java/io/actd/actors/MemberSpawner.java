@@ -94,7 +94,9 @@ final class MemberSpawner {
             MemberDependencies dependencies,
             MemberFiles files,
             MemberFacade facade) {
-        facade.listener().onEvent(new MemberEvent.Opened(facade, config.self().getName()));
+        facade.listener()
+                .onEvent(new MemberEvent.Opened(
+                        facade.memberId(), config.self().getName(), facade.state(), facade.memory()));
         return new MemberSpawner(context, config, dependencies, files, facade).spawnAll();
     }
 
@@ -144,7 +146,7 @@ final class MemberSpawner {
         startedRepairer.complete(repairer);
         var delayMonitor = spawnDelayMonitor();
         var controller = dependencies.extensions().controller();
-        var onReachabilityChanged = controller.start(facade, config, this::spawnRestarting);
+        var onReachabilityChanged = controller.start(facade, config.electionTimeout(), this::spawnRestarting);
         spawnSpaceMonitor(flusher, snapshots.room());
         var publisher = spawnRestarting(AttributePublisher.create(facade, config, this::onPublished), "publisher");
         var actors = new MemberActors(

@@ -31,7 +31,6 @@ import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
-import io.actd.requests.CallTimes;
 import io.actd.requests.Caller;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Client;
@@ -112,7 +111,7 @@ class BurstTest {
             public Observer onBegin(RpcMethod<?> method, CallContext call) {
                 LockSupport.parkNanos(serviceNanos);
                 return status -> timings.add(
-                        new Timing(call.times().nanos(CallTimes.Phase.QUEUE), System.nanoTime() - call.startNanos()));
+                        new Timing(call.nanosIn(CallContext.Phase.QUEUE), System.nanoTime() - call.startNanos()));
             }
         };
         options.api.extensions = new ApiExtensions(ApiExtensions.NONE.methods(), List.of(timer), List.of());

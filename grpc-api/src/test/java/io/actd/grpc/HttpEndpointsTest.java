@@ -10,7 +10,7 @@ import io.actd.grpc.config.ApiConfig.ConnectionLimits;
 import io.actd.grpc.config.ApiConfig.HttpAccess;
 import io.actd.grpc.config.ApiConfig.KeepAlive;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.metrics.Viewer;
+import io.actd.grpc.metrics.MetricRegistry.Viewer;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmResponse;
 import io.actd.protocol.api.AlarmType;

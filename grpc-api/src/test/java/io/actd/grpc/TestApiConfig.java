@@ -7,7 +7,7 @@ import io.actd.grpc.config.ApiConfig.KeepAlive;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.requests.AuthConfig;
 import io.actd.requests.RequestSettings;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

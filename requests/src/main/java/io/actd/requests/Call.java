@@ -22,9 +22,9 @@ import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Operation.Priority;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Operation.Work;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.time.Duration;
 import java.util.Objects;
@@ -485,7 +485,7 @@ public final class Call implements CallContext, Requester {
 
     @Override
     public void onDequeued(long waitedNanos) {
-        times.add(CallTimes.Phase.QUEUE, waitedNanos);
+        times.add(CallContext.Phase.QUEUE, waitedNanos);
         processor.metrics().recordQueued(root.policy.priority(), waitedNanos);
     }
 
@@ -536,7 +536,11 @@ public final class Call implements CallContext, Requester {
     }
 
     @Override
-    public CallTimes times() {
+    public long nanosIn(Phase phase) {
+        return times.nanos(phase);
+    }
+
+    CallTimes times() {
         return times;
     }
 

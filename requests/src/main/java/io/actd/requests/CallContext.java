@@ -9,8 +9,8 @@ import io.actd.requests.memory.ConnectionShare;
 import io.actd.requests.scheduler.Client;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +61,8 @@ public interface CallContext {
     /** Returns when the client's request arrived, on the member's clock. */
     long startNanos();
 
-    /** Returns where the time of the client's call has gone so far. */
-    CallTimes times();
+    /** Returns how long the client's call has spent in a phase so far, in nanoseconds. For diagnosis only. */
+    long nanosIn(Phase phase);
 
     /** Returns whether the call has waited for another client, as a lock does. */
     boolean isBlocking();
@@ -88,4 +88,16 @@ public interface CallContext {
 
     /** Returns the limits on a client's request. */
     RequestLimits limits();
+
+    /** What a call waits for. */
+    enum Phase {
+        /** Its turn or its memory, in the transport and in the scheduler. */
+        QUEUE,
+        /** The leader's confirmation, and the entries before it. */
+        READ_INDEX,
+        /** Replication, the disks and the applier. */
+        LOG,
+        /** The store. */
+        READ
+    }
 }

@@ -3,7 +3,7 @@ package io.actd.requests;
 import com.google.protobuf.Message;
 import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
-import io.actd.requests.scheduler.Flow;
+import io.actd.requests.scheduler.Client;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ public interface CallListener {
      * @param queuedNanos how long it has waited for memory
      * @param rejected true if the member had no memory for it, and false if its client has gone
      */
-    default void onUnserved(Flow flow, long queuedNanos, boolean rejected) {}
+    default void onUnserved(Client client, long queuedNanos, boolean rejected) {}
 
     /** Follows one call. On a stream, these methods may run on different threads at the same time. */
     interface Observer {

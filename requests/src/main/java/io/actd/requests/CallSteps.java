@@ -8,9 +8,9 @@ import io.actd.requests.scheduler.LogAdmission;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Consistency;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Operation.Work;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -315,7 +315,7 @@ final class CallSteps {
             case Procedure procedure -> {
                 long begin = call.nanoTime();
                 var response = procedure.execute(call);
-                if (work != Work.LOOKUP) call.times().add(CallTimes.Phase.READ, call.nanoTime() - begin);
+                if (work != Work.LOOKUP) call.times().add(CallContext.Phase.READ, call.nanoTime() - begin);
                 after(response, message -> complete(call.body(message)));
             }
             default -> throw new IllegalArgumentException(call.operation().getClass() + " has no single response");

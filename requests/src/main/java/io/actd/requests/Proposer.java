@@ -20,8 +20,8 @@ import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Cost;
 import io.actd.statemachine.operation.Operation.Priority;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Operation.Work;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.range.DeferredResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -317,7 +317,7 @@ final class Proposer {
             boolean applied = applyNanos >= 0;
             // A very long command times out while it is being applied.
             long nanos = applied ? applyNanos : member.state().applyingNanos();
-            call.times().add(CallTimes.Phase.LOG, permit.release(applied, nanos));
+            call.times().add(CallContext.Phase.LOG, permit.release(applied, nanos));
         }
 
         private void retry() {

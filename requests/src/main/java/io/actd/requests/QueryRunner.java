@@ -128,7 +128,7 @@ record QueryRunner(Query query, Call call, CallSteps steps) {
     /** Records the duration of the read. Sending a large response is not timed, because that depends on the client. */
     private void record(boolean success, long startNanos) {
         long nanos = call.nanoTime() - startNanos;
-        call.times().add(CallTimes.Phase.READ, nanos);
+        call.times().add(CallContext.Phase.READ, nanos);
         if (query instanceof Range || query instanceof ReadOnlyTxn) {
             call.processor().metrics().recordRange(success, nanos);
         }

@@ -20,13 +20,13 @@ record ReadIndexWait(
 
     @Override
     public void run() {
-        call.times().add(CallTimes.Phase.READ_INDEX, call.nanoTime() - startNanos);
+        call.times().add(CallContext.Phase.READ_INDEX, call.nanoTime() - startNanos);
         onReady.run();
     }
 
     @Override
     public void reject(EtcdError error) {
-        call.times().add(CallTimes.Phase.READ_INDEX, call.nanoTime() - startNanos);
+        call.times().add(CallContext.Phase.READ_INDEX, call.nanoTime() - startNanos);
         boolean likeWrite = consistency == Consistency.REPLICATED
                 && error == EtcdError.TIMEOUT
                 && !call.member().status().hasLeader();

@@ -228,7 +228,7 @@ public final class RequestProcessor {
     public void recordUnserved(io.actd.requests.scheduler.Flow flow, long queuedNanos, boolean rejected) {
         if (queuedNanos > 0) metrics.recordQueued(flow.priority(), queuedNanos);
         if (rejected) metrics.recordRejection(flow.priority());
-        for (var listener : listeners) listener.onUnserved(flow, queuedNanos, rejected);
+        for (var listener : listeners) listener.onUnserved(flow.client(), queuedNanos, rejected);
     }
 
     /** Returns the queues of the log and the read pools. */

@@ -1,6 +1,6 @@
 package io.actd.requests;
 
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import java.time.Duration;
 import java.util.List;
 

@@ -48,7 +48,7 @@ import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Operation.Priority;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

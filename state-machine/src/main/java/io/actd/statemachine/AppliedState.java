@@ -16,10 +16,13 @@ import io.actd.persistence.mvcc.OperationCounters.Count;
 import io.actd.persistence.mvcc.revision.WriteListener;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
+import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.raft.invariant.Invariant;
+import io.actd.statemachine.StateExtension.NamedBucket;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.StateMachine.Options;
 import io.actd.statemachine.alarm.AlarmTable;
 import io.actd.statemachine.alarm.ExemptUsage;
@@ -30,10 +33,10 @@ import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Command.Writes;
 import io.actd.statemachine.operation.Operation.Result;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.Writes;
 import io.actd.statemachine.range.ResponseHeaders;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
@@ -242,6 +245,11 @@ final class AppliedState implements State {
     @Override
     public <T> T table(Class<T> type) {
         return type.cast(Objects.requireNonNull(tables.get(type)));
+    }
+
+    @Override
+    public boolean hasAlarm(AlarmType type) {
+        return alarms.any(type);
     }
 
     @Override

@@ -21,7 +21,6 @@ import io.actd.statemachine.lease.CheckpointLeases;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseRevoke;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.InternalCommand;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class Commands {
             type -> CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, type.name())));
 
     /** A read that etcd has put into its log. No client of actd waits for its response. */
-    private record LoggedRead(InternalRaftRequest request) implements InternalCommand {
+    private record LoggedRead(InternalRaftRequest request) implements Command.Internal {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {

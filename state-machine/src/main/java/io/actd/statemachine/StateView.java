@@ -5,6 +5,7 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.protocol.ExtensionApi;
 import io.actd.raft.Membership;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.alarm.AlarmTable;
 import io.actd.statemachine.alarm.ExemptUsage;
 import io.actd.statemachine.auth.AuthState;

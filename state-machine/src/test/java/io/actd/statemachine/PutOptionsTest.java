@@ -18,7 +18,6 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.statemachine.lease.LeaseChange;
-import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.Operation;
 import java.util.List;
@@ -159,7 +158,7 @@ class PutOptionsTest {
         var leased = command().setPut(put("a", "1").setLease(7)).build();
         var expiring = withTtl(7).setPut(put("a", "1")).build();
         assertEquals(
-                cost(leased).heapBytes() + LeaseGrant.COST.heapBytes(),
+                cost(leased).heapBytes() + LeaseTable.LEASE_COST.heapBytes(),
                 cost(expiring).heapBytes());
         assertTrue(cost(expiring).spaceBytes() > cost(plain).spaceBytes());
         assertEquals(

@@ -22,10 +22,11 @@ import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
+import io.actd.statemachine.StateExtension.NamedBucket;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.InternalCommand;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.snapshot.BoltSnapshot;
@@ -60,7 +61,7 @@ class StateExtensionTest {
     }
 
     /** Runs the effect of another command, but drops its declaration of writes. */
-    private record Undeclared(Command hidden) implements StateExtension, InternalCommand {
+    private record Undeclared(Command hidden) implements StateExtension, Command.Internal {
         @Override
         public Command decode(InternalRaftRequest entry) {
             return this;

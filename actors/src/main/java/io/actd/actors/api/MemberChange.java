@@ -1,11 +1,13 @@
 package io.actd.actors.api;
 
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.Member;
-import io.actd.statemachine.cluster.AutomaticChange;
+import io.actd.statemachine.cluster.ConfChangeRules.AutomaticChange;
 import io.actd.statemachine.cluster.ConfChanges;
 import java.util.List;
 
 /** One membership change (spec cluster.md), replicated as an etcd conf change. */
+@ExtensionApi
 public sealed interface MemberChange {
     /** Returns the ID of the affected member. */
     long memberId();

@@ -1,6 +1,5 @@
 package io.actd.actors.api;
 
-import io.actd.protocol.ExtensionApi;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
@@ -11,7 +10,6 @@ import org.slf4j.LoggerFactory;
  * thread waits for the listener. A listener must therefore be thread-safe and must not block.
  */
 @FunctionalInterface
-@ExtensionApi
 public interface MemberListener {
     /** Handles an event on the thread that caused it. */
     void onEvent(MemberEvent event);

@@ -5,7 +5,6 @@ import io.actd.actors.member.MemberApi;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
-import io.actd.statemachine.cluster.ClusterTable;
 import java.util.HashMap;
 
 /**
@@ -66,21 +65,13 @@ public final class ClusterInfoService {
         else replace(member, memberId, disk);
     }
 
-    /**
-     * Returns whether a member other than {@code lost} is a replacement that awaits its promotion. A second replacement
-     * would be rejected, and its proposal would only fill the log.
-     */
-    public static boolean isReplacingOther(ClusterTable table, long lost) {
-        return table.all().stream().anyMatch(other -> other.getID() != lost && table.isAutoPromote(other.getID()));
-    }
-
     private static void replace(MemberApi member, long lost, long disk) {
         var table = member.state().members();
         var old = table.find(lost);
 
         if (old == null || table.find(disk) != null) return;
         boolean alive = member.memberId() == lost || member.connections().isConnected(lost);
-        if (alive || isReplacingOther(table, lost)) return;
+        if (alive || table.isReplacingOther(lost)) return;
         var replacement = Member.newBuilder()
                 .setID(disk)
                 .setName(old.getName())

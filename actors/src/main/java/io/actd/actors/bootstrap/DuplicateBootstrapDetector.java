@@ -2,11 +2,13 @@ package io.actd.actors.bootstrap;
 
 import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
 import io.actd.persistence.identity.Incarnation;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -20,6 +22,7 @@ import java.util.Set;
  * @param peerUrls this member's peer URLs
  * @param age age of the incarnation, by this member's clock
  */
+@ExtensionApi
 public record DuplicateBootstrapDetector(
         long clusterId, Incarnation incarnation, long disk, Set<Long> voters, Set<String> peerUrls, Duration age) {
     /**
@@ -48,13 +51,13 @@ public record DuplicateBootstrapDetector(
             return Evidence.NONE;
         }
         var other = ClusterDescription.of(response);
-        if (isSameBootstrap(other)) return Evidence.NONE;
-        if (other.id() != clusterId) return expected ? ifRecovered(other) : Evidence.NONE;
+        if (isSameBootstrap(response)) return Evidence.NONE;
+        if (other.id() != clusterId) return expected ? ifRecovered(response) : Evidence.NONE;
         return other.members().stream()
                         .filter(member -> !isRecoveredCopy(member, other, response))
                         .anyMatch(member -> isPredecessor(member, other))
                 ? liveness(response)
-                : ifRecovered(other);
+                : ifRecovered(response);
     }
 
     /**
@@ -63,7 +66,8 @@ public record DuplicateBootstrapDetector(
      * different times. Equal initial disks prove nothing, because disks can be copied before a bootstrap. They decide
      * only while a cluster does not record the origin of its incarnation.
      */
-    public boolean isSameBootstrap(ClusterDescription other) {
+    public boolean isSameBootstrap(ClusterInfoResponse response) {
+        var other = ClusterDescription.of(response);
         var its = other.incarnation();
         if (its.id() == incarnation.id() || its.firstId() == incarnation.firstId()) return true;
         return !ServerVersion.parseOrLowest(other.version()).has(Feature.INCARNATION_ORIGIN)
@@ -74,8 +78,13 @@ public record DuplicateBootstrapDetector(
      * Returns {@link Evidence#STALE_PEER} if the other cluster stems from a recovery, and otherwise no evidence. The
      * survivor of a recovery may have been started after the empty members, but it has the older data.
      */
-    public static Evidence ifRecovered(ClusterDescription other) {
-        return other.incarnation().isRecovered() ? Evidence.STALE_PEER : Evidence.NONE;
+    public static Evidence ifRecovered(ClusterInfoResponse response) {
+        return ClusterDescription.decode(response.getIncarnation()).isRecovered() ? Evidence.STALE_PEER : Evidence.NONE;
+    }
+
+    /** Returns whether a bootstrap of these members gives the ID of this member's cluster. */
+    public boolean isClusterOf(List<Member> initialMembers) {
+        return ClusterDescription.idOf(initialMembers) == clusterId;
     }
 
     /** Weighs the response of a member of the cluster that this one duplicates. */

@@ -2,19 +2,22 @@ package io.actd.actors.bootstrap;
 
 import com.google.common.collect.Maps;
 import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
+import io.actd.actors.bootstrap.MembershipMode.JoinRules;
+import io.actd.actors.bootstrap.MembershipMode.Joiner;
 import io.actd.actors.bootstrap.StartProtocol.Query;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
-import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.bootstrap.StartProtocol.Warn;
 import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.join.ClusterIncarnation;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * together with all other initial members, or an existing cluster has registered its disk. The {@link JoinRules} of its
  * mode say how to ask for that.
  */
-public final class Joining implements StartState {
+final class Joining implements StartState, Joiner {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** The poll interval once nothing has changed for {@link #LOG_INTERVAL}. */
@@ -40,6 +43,9 @@ public final class Joining implements StartState {
     private final Bootstrap bootstrap;
     private final JoinRules rules;
 
+    /** The incarnation that the disk records. */
+    private Incarnation recorded;
+
     private @Nullable StartMember accepted;
     private String waitReason = STARTING;
     private long changedNanos;
@@ -48,6 +54,7 @@ public final class Joining implements StartState {
     Joining(StartContext context, DiskIdentity disk, @Nullable Long formerIncarnationId) {
         this.context = context;
         this.disk = disk;
+        this.recorded = disk.incarnation();
         this.formerIncarnationId = formerIncarnationId;
         this.peers = new PeerIncarnations(context.addresses::all);
         this.bootstrap = new Bootstrap(context.flags, disk.disk());
@@ -56,24 +63,40 @@ public final class Joining implements StartState {
         this.loggedNanos = context.startNanos;
     }
 
-    /** Returns the identity of the disk when the process started. */
-    public DiskIdentity disk() {
-        return disk;
+    @Override
+    public long diskId() {
+        return disk.disk();
     }
 
-    /** Returns the incarnation ID that was passed to {@link StartProtocol#rejoin}, or null on a first start. */
+    @Override
     public @Nullable Long formerIncarnationId() {
         return formerIncarnationId;
     }
 
-    /** Returns which incarnation each address has reported. */
-    public PeerIncarnations peers() {
-        return peers;
+    @Override
+    public long recordedIncarnationId() {
+        return recorded.id();
     }
 
-    /** Returns whether this is an initial member, and all disks known so far are initial disks of that incarnation. */
-    public boolean resumesBootstrapOf(Incarnation incarnation) {
-        return bootstrap.resumes(incarnation);
+    @Override
+    public void recordIncarnation(ClusterIncarnation incarnation) {
+        recorded = ClusterDescription.decode(incarnation);
+        context.emit(new StartProtocol.RecordIncarnation(recorded));
+    }
+
+    @Override
+    public boolean resumesBootstrap() {
+        return bootstrap.resumes(recorded);
+    }
+
+    @Override
+    public boolean mayJoin(long incarnationId, boolean hasLeader) {
+        return peers.mayJoin(incarnationId, hasLeader);
+    }
+
+    @Override
+    public List<String> peerIncarnations() {
+        return peers.incarnations();
     }
 
     @Override
@@ -122,7 +145,9 @@ public final class Joining implements StartState {
             if (query.bootstrapRound() != bootstrap.round()) onTick();
         }
         if (response.getReady()) onDescribed(ClusterDescription.of(response));
-        if (accepted == null) accepted = rules.onResponse(query, response);
+        if (accepted != null) return;
+        rules.onResponse(response);
+        accepted = rules.memberToStart(response);
     }
 
     private void onDescribed(ClusterDescription cluster) {
@@ -136,7 +161,7 @@ public final class Joining implements StartState {
         // A member that has published its client URLs has had a WAL, so its disk was rolled back.
         if (self.getClientURLsCount() > 0) {
             var reason = "this disk has lost the log of member " + MemberIds.hex(self.getID());
-            context.emit(new Stop(Stop.Cause.DISK_USED, reason));
+            context.stopAsDiskUsed(reason);
             return;
         }
         // An initial member writes the initial entries, because it may be needed as the first leader.

@@ -2,9 +2,9 @@ package io.actd.actors.bootstrap;
 
 import com.google.common.collect.Maps;
 import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
-import io.actd.actors.bootstrap.StartProtocol.Query;
+import io.actd.actors.bootstrap.MembershipMode.JoinRules;
+import io.actd.actors.bootstrap.MembershipMode.Joiner;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
-import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.member.MemberRemovedException;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.ServerVersion;
@@ -31,7 +31,7 @@ final class ManualJoinRules implements JoinRules {
     private final ManualMode flags;
     private final long disk;
     private final boolean rejoins;
-    private final PeerIncarnations peers;
+    private final Joiner joiner;
 
     /** This process and its cluster as {@code --initial-cluster} describes them. */
     private final Member self;
@@ -48,12 +48,12 @@ final class ManualJoinRules implements JoinRules {
 
     private @Nullable String waitReason;
 
-    ManualJoinRules(StartContext context, ManualMode flags, Joining joining) {
+    ManualJoinRules(StartContext context, ManualMode flags, Joiner joiner) {
         this.context = context;
         this.flags = flags;
-        this.disk = joining.disk().disk();
-        this.rejoins = joining.formerIncarnationId() != null;
-        this.peers = joining.peers();
+        this.disk = joiner.diskId();
+        this.rejoins = joiner.formerIncarnationId() != null;
+        this.joiner = joiner;
         this.self = Objects.requireNonNull(flags.find(context.flags.name()));
         this.clusterId = ClusterDescription.idOf(flags.initialMembers());
     }
@@ -87,7 +87,7 @@ final class ManualJoinRules implements JoinRules {
 
     @Override
     public ClusterInfoRequest.Builder request(String address) {
-        if (peers.incarnations().size() > 1) claimedMemberId = 0;
+        if (joiner.peerIncarnations().size() > 1) claimedMemberId = 0;
         var request = ClusterInfoRequest.newBuilder();
         return claimedMemberId == 0
                 ? request.setAbout(self.getID())
@@ -95,7 +95,7 @@ final class ManualJoinRules implements JoinRules {
     }
 
     @Override
-    public @Nullable StartMember onResponse(Query query, ClusterInfoResponse response) {
+    public @Nullable StartMember memberToStart(ClusterInfoResponse response) {
         if (!response.getReady()) return null;
         var running = ClusterDescription.of(response);
         var own = find(running.members(), self);
@@ -103,7 +103,7 @@ final class ManualJoinRules implements JoinRules {
         var status = running.diskStatus(own, disk);
         var key = new MemberKey(running.incarnation().id(), own.getID());
         if (status == DiskStatus.MISMATCH) ranBefore.add(key);
-        if (!peers.mayJoin(key.incarnationId(), response.getHasLeader())) return null;
+        if (!joiner.mayJoin(key.incarnationId(), response.getHasLeader())) return null;
         switch (status) {
             case REGISTERED -> {} // the same in both modes, and handled by Joining
             // A second restore of the same backup has the same incarnation ID, but no record that this member ran.
@@ -124,7 +124,7 @@ final class ManualJoinRules implements JoinRules {
         if (response.getReplacementRemoved()) {
             var reason =
                     "this disk belonged to a member that was removed, and was then rolled back to an earlier state";
-            context.emit(new Stop(Stop.Cause.DISK_USED, reason));
+            context.stopAsDiskUsed(reason);
         } else if (!context.flags.replaceLostDisks()) {
             reject(lost + "; " + remedy(running, own));
         } else {
@@ -154,7 +154,7 @@ final class ManualJoinRules implements JoinRules {
                 entry -> entry.getValue().getReady() && whyForeign(entry.getKey(), entry.getValue()) == null);
         if (described.values().stream().anyMatch(response -> find(response.getMembersList(), self) != null)) return;
         described.forEach((address, response) -> {
-            if (!peers.mayJoin(response.getIncarnation().getId(), response.getHasLeader())) return;
+            if (!joiner.mayJoin(response.getIncarnation().getId(), response.getHasLeader())) return;
             waitReason = "the cluster at " + address
                     + " has no member with the peer URLs of this one; add it with \"etcdctl member add\"";
             // A recovery removes all other members, and the operator then adds them again.
@@ -212,7 +212,7 @@ final class ManualJoinRules implements JoinRules {
 
     /** Stops the start for this reason, and returns false. */
     private boolean reject(String reason) {
-        context.emit(new Stop(Stop.Cause.REJECTED, reason));
+        context.stopAsRejected(reason);
         return false;
     }
 
@@ -223,7 +223,7 @@ final class ManualJoinRules implements JoinRules {
 
     @Override
     public @Nullable String waitReason() {
-        if (waitReason != null && !peers.incarnations().isEmpty()) return waitReason;
+        if (waitReason != null && !joiner.peerIncarnations().isEmpty()) return waitReason;
         return context.responses().entrySet().stream()
                 .filter(entry -> context.isConfigured(entry.getKey()))
                 .map(entry -> whyForeign(entry.getKey(), entry.getValue()))

@@ -1,6 +1,8 @@
 package io.actd.actors.bootstrap;
 
 import com.google.common.collect.Iterables;
+import io.actd.actors.bootstrap.MembershipMode.JoinRules;
+import io.actd.actors.bootstrap.MembershipMode.RunningRules;
 import io.actd.protocol.api.Member;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -21,8 +23,8 @@ public record ManualMode(
         BiPredicate<List<String>, List<String>> sameAddresses)
         implements MembershipMode {
     @Override
-    public JoinRules joinRules(StartContext context, Joining joining) {
-        return new ManualJoinRules(context, this, joining);
+    public JoinRules joinRules(StartContext context, Joiner joiner) {
+        return new ManualJoinRules(context, this, joiner);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.actd.actors.bootstrap;
 
 import io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence;
-import io.actd.actors.bootstrap.StartProtocol.Stop;
+import io.actd.actors.bootstrap.MembershipMode.LocalMember;
+import io.actd.actors.bootstrap.MembershipMode.RunningRules;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * With manual membership, a healthy cluster sends no requests, and the operator records new peer URLs with
@@ -17,24 +17,23 @@ record ManualRunningRules(StartContext context, ManualMode mode, long memberId) 
     }
 
     /**
-     * Returns how this member stops after a peer has reported its removal, or null to ignore the report. A member that
-     * has a leader learns of its removal from the log. One without a leader also believes a peer that was restarted
-     * with {@code --force-new-cluster}, but not a copy at an unknown address that was started in that way.
+     * Returns whether this member stops after a peer has reported its removal. A member that has a leader learns of its
+     * removal from the log. One without a leader also believes a peer that was restarted with
+     * {@code --force-new-cluster}, but not a copy at an unknown address that was started in that way.
      */
     @Override
-    public Stop.@Nullable Cause onRemoved(LocalMember member, String address, ClusterInfoResponse response) {
+    public boolean believesRemoval(LocalMember member, String address, ClusterInfoResponse response) {
         boolean ofRecoveredPeer = response.getClusterId() == member.cluster().id() && context.isConfigured(address);
-        if (member.leader() != 0 || !(member.isPeer(response) || ofRecoveredPeer)) return null;
-        return context.flags.replaceLostDisks() && isReplaced(member, response)
-                ? Stop.Cause.REPLACED
-                : Stop.Cause.REMOVED;
+        return member.leader() == 0 && (member.isPeer(response) || ofRecoveredPeer);
     }
 
     /**
      * Returns whether another member has this one's place. The advertised URLs prove nothing, because addresses can be
      * swapped.
      */
-    private boolean isReplaced(LocalMember member, ClusterInfoResponse response) {
+    @Override
+    public boolean isReplaced(LocalMember member, ClusterInfoResponse response) {
+        if (!context.flags.replaceLostDisks()) return false;
         var recorded = member.cluster().peerUrlsOf(memberId);
         var self = mode.find(context.flags.name());
         var own = Set.copyOf(recorded.isEmpty() && self != null ? self.getPeerURLsList() : recorded);

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * connections has responded, and no peer had another incarnation when it last responded. An incarnation with a leader
  * already has its majority, so a hung peer does not block it.
  */
-public final class PeerIncarnations {
+final class PeerIncarnations {
     private enum Status {
         /** The first request, or the first since the peer was unreachable, is still running. */
         PENDING,
@@ -81,7 +81,7 @@ public final class PeerIncarnations {
     }
 
     /** Returns whether the member may now join this incarnation, or register its disk there. */
-    public boolean mayJoin(long incarnation, boolean hasLeader) {
+    boolean mayJoin(long incarnation, boolean hasLeader) {
         return current().values().stream().allMatch(peer -> {
             boolean agrees = peer.incarnation == 0 || peer.incarnation == incarnation;
             return switch (peer.status) {

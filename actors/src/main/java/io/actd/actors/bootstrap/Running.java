@@ -2,6 +2,8 @@ package io.actd.actors.bootstrap;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
+import io.actd.actors.bootstrap.MembershipMode.LocalMember;
+import io.actd.actors.bootstrap.MembershipMode.RunningRules;
 import io.actd.actors.bootstrap.StartProtocol.ChangeMembers;
 import io.actd.actors.bootstrap.StartProtocol.Introduce;
 import io.actd.actors.bootstrap.StartProtocol.LoadedOutdated;
@@ -227,8 +229,8 @@ final class Running implements StartState {
     }
 
     private void onRemoved(LocalMember member, String address, ClusterInfoResponse response) {
-        var cause = rules.onRemoved(member, address, response);
-        if (cause == null) return;
+        if (!rules.believesRemoval(member, address, response)) return;
+        var cause = rules.isReplaced(member, response) ? Stop.Cause.REPLACED : Stop.Cause.REMOVED;
         var reason = cause == Stop.Cause.REPLACED ? new MemberReplacedException() : new MemberRemovedException();
         context.emit(new Stop(cause, String.valueOf(reason.getMessage())));
     }

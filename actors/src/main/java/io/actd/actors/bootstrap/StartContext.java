@@ -8,6 +8,7 @@ import io.actd.actors.bootstrap.StartProtocol.Observation;
 import io.actd.actors.bootstrap.StartProtocol.Query;
 import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.actors.bootstrap.StartProtocol.Supersede;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** What the states of the {@link StartProtocol} share, and the effects of the current step. Not thread-safe. */
+@ExtensionApi
 public final class StartContext {
     /** The maximum number of peer URLs that are accepted from one process. */
     public static final int MAX_URLS = 8;
@@ -92,8 +94,23 @@ public final class StartContext {
     }
 
     /** Adds an effect to the current step, unless an earlier one has stopped the process. */
-    public void emit(Effect effect) {
+    void emit(Effect effect) {
         if (!hasStopped()) effects.add(effect);
+    }
+
+    /** Stops the start, because the process cannot be a member with these flags or this data. */
+    public void stopAsRejected(String reason) {
+        emit(new Stop(Stop.Cause.REJECTED, reason));
+    }
+
+    /** Stops the start, because the cluster has removed the member or no longer accepts its name. */
+    public void stopAsRemoved(String reason) {
+        emit(new Stop(Stop.Cause.REMOVED, reason));
+    }
+
+    /** Stops the start, because the disk has lost the log of a member. It can join again with a new identity. */
+    public void stopAsDiskUsed(String reason) {
+        emit(new Stop(Stop.Cause.DISK_USED, reason));
     }
 
     /** Returns whether an effect has stopped the process. That remains so, because no further step begins. */

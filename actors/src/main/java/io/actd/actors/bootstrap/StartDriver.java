@@ -2,6 +2,7 @@ package io.actd.actors.bootstrap;
 
 import com.google.common.base.Ascii;
 import io.actd.actors.api.MemberEvent;
+import io.actd.actors.bootstrap.MembershipMode.LocalMember;
 import io.actd.actors.bootstrap.StartProtocol.Effect;
 import io.actd.actors.bootstrap.StartProtocol.Event;
 import io.actd.actors.bootstrap.StartProtocol.Observation;

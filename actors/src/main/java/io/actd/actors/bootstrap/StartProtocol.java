@@ -1,6 +1,8 @@
 package io.actd.actors.bootstrap;
 
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.bootstrap.MembershipMode.JoinRules;
+import io.actd.actors.bootstrap.MembershipMode.LocalMember;
 import io.actd.actors.member.MemberConfig;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.persistence.identity.DiskIdentity;

@@ -71,11 +71,6 @@ public final class StatusExchange {
                         : reported(response.get().getStatusResponse()));
     }
 
-    /** Returns whether the member has supplied this status itself. */
-    public static boolean hasResponded(MemberStatus status) {
-        return !status.getVersion().isEmpty();
-    }
-
     private StatusResponse.Builder ownStatus() {
         var status = member.serviceStatus();
         var fault = status.fitness().find(Problem::isFault);

@@ -1,8 +1,8 @@
 package io.actd.actors.corruption;
 
 import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.actors.api.Problem;
-import io.actd.actors.api.TransferReason;
 import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.health.Measurement;
 import io.actd.actors.member.MemberApi;

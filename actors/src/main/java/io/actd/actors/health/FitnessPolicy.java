@@ -17,8 +17,8 @@ import static io.actd.actors.api.Problem.STALLED;
 
 import io.actd.actors.api.Fitness;
 import io.actd.actors.api.HealthReport;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.actors.api.Problem;
-import io.actd.actors.api.TransferReason;
 import io.actd.actors.health.Verdict.Alarm;
 import io.actd.actors.health.Verdict.Condition;
 import io.actd.actors.health.Verdict.Handover;

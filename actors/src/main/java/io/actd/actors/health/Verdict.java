@@ -1,7 +1,7 @@
 package io.actd.actors.health;
 
 import io.actd.actors.api.Fitness;
-import io.actd.actors.api.TransferReason;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -2,19 +2,21 @@ package io.actd.actors.member;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.Message;
+import io.actd.actors.api.LogMemory;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.ProposalApi;
 import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.api.TransferReason;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerQueries;
 import io.actd.actors.peer.Reachability;
 import io.actd.actors.watch.WatchHub;
 import io.actd.persistence.identity.DiskIdentity;
 import io.actd.protocol.ExtensionApi;
+import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.MemberStatus;
 import java.util.List;
 import java.util.Set;
@@ -68,6 +70,36 @@ public interface MemberApi extends ProposalApi, ReadApi {
     /** Returns the IDs of the members whose logs have this index. Only a leader knows any. */
     CompletionStage<Set<Long>> findMembersWithEntry(long index);
 
+    /**
+     * Proposes a command of the member itself, which has all permissions. Does not block.
+     *
+     * @param term the only term in which this member may append it, as its leader; 0 for any
+     * @see #propose
+     * @see #proposeInTerm
+     */
+    default void proposeInternal(InternalRaftRequest.Builder request, long term, ResponseCallback callback) {
+        var command = internalCommand(request);
+        if (term == 0) propose(command, callback);
+        else proposeInTerm(term, command, callback);
+    }
+
+    /**
+     * Like the other overload. The future completes on the applier's thread, or fails with a {@code RequestException}.
+     */
+    default CompletableFuture<Message> proposeInternal(InternalRaftRequest.Builder request, long term) {
+        return ResponseCallback.ask(callback -> proposeInternal(request, term, callback), Message.class);
+    }
+
+    /** Returns the memory for all commands that this member has proposed and not yet applied. */
+    default long proposalLimitBytes() {
+        return memory().of(LogMemory.PROPOSALS).limitBytes();
+    }
+
+    /** Returns whether messages from this peer keep arriving. */
+    default boolean isConnected(long peer) {
+        return connections().isConnected(peer);
+    }
+
     /** Returns the peers that are connected to this member. */
     PeerConnections connections();
 
@@ -79,6 +111,11 @@ public interface MemberApi extends ProposalApi, ReadApi {
      * does not respond within an election timeout, the result has only {@code reachable}. It never has {@code member}.
      */
     CompletionStage<MemberStatus> statusOf(long memberId);
+
+    /** Returns whether a member has supplied this result of {@link #statusOf} itself. */
+    static boolean hasResponded(MemberStatus status) {
+        return !status.getVersion().isEmpty();
+    }
 
     /**
      * Asks all members at once, so that their applied indexes can be compared. Like {@link #statusOf}, but each result

@@ -1,5 +1,6 @@
 package io.actd.actors.member;
 
+import io.actd.protocol.ExtensionApi;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -9,6 +10,7 @@ import org.apache.pekko.actor.typed.Behavior;
  * The actors with which an extension changes the membership without an operator. A member with manual membership has
  * none.
  */
+@ExtensionApi
 public interface MembershipController {
     /** Leaves all changes to the operator. */
     MembershipController NONE = new MembershipController() {};
@@ -25,7 +27,7 @@ public interface MembershipController {
      * Starts the actors of a member that has opened its files. Returns what to run when {@link MemberApi#reachability}
      * changes.
      */
-    default Runnable start(MemberApi member, MemberConfig config, Spawner spawner) {
+    default Runnable start(MemberApi member, Duration electionTimeout, Spawner spawner) {
         return () -> {};
     }
 

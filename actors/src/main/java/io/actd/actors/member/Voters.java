@@ -1,7 +1,7 @@
 package io.actd.actors.member;
 
 import io.actd.actors.api.HealthReport;
-import io.actd.actors.api.TransferReason;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.protocol.peer.PeerProto.Health;
 import java.time.Duration;
 import java.util.Comparator;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
+import io.actd.actors.bootstrap.MembershipMode.LocalMember;
 import io.actd.actors.bootstrap.StartFixture.Process;
 import io.actd.actors.bootstrap.StartProtocol.StartMember;
 import io.actd.actors.bootstrap.StartProtocol.Stop;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.actors.bootstrap.MembershipMode.LocalMember;
 import io.actd.actors.bootstrap.StartFixture.Process;
 import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.persistence.identity.Incarnation;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Sets;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.bootstrap.MembershipMode.LocalMember;
 import io.actd.actors.bootstrap.StartFixture.Process;
 import io.actd.actors.bootstrap.StartProtocol.ChangeMembers;
 import io.actd.actors.bootstrap.StartProtocol.Introduce;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import io.actd.actors.bootstrap.MembershipMode.LocalMember;
 import io.actd.actors.bootstrap.StartProtocol.Ask;
 import io.actd.actors.bootstrap.StartProtocol.Effect;
 import io.actd.actors.bootstrap.StartProtocol.Event;

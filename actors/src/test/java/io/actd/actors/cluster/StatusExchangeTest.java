@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.common.collect.Iterables;
+import io.actd.actors.member.MemberApi;
 import io.actd.actors.peer.PeerAddress;
 import io.actd.actors.peer.PeerListener;
 import io.actd.actors.peer.PeerMessage;
@@ -22,7 +23,7 @@ class StatusExchangeTest {
             long peer = cluster.follower().id;
             TestCluster.await(
                     "the peer responds",
-                    () -> StatusExchange.hasResponded(
+                    () -> MemberApi.hasResponded(
                             asking.statusOf(peer).toCompletableFuture().join()));
             var responses = new LinkedBlockingQueue<PeerMessage.Protobuf>();
             var replay = cluster.network.open(9, new PeerListener() {
@@ -38,7 +39,7 @@ class StatusExchangeTest {
                     && response.envelope().getStatusResponse().getZone().isEmpty()
                     && responses.add(response));
 
-            assertFalse(StatusExchange.hasResponded(
+            assertFalse(MemberApi.hasResponded(
                     asking.statusOf(peer).toCompletableFuture().join()));
             var late = responses.take();
             TestCluster.await("a request is answered before its timeout", () -> {

@@ -2,13 +2,13 @@ package io.actd.actors.lease;
 
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.actors.api.MemberListener;
 import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.api.ServiceStatus;
-import io.actd.actors.api.TransferReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.Voters;
 import io.actd.actors.peer.PeerQueries;

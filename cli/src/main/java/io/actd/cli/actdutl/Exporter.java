@@ -17,7 +17,7 @@ import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMetadata;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.ConsistentIndex;
-import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.StateExtension.NamedBucket;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.kv.RevisionJump;
 import io.actd.statemachine.restore.WalTail;

@@ -18,7 +18,7 @@ import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.Entry;
 import io.actd.raft.Payload;
 import io.actd.statemachine.CommandPayload;
-import io.actd.statemachine.cluster.AutomaticChange;
+import io.actd.statemachine.cluster.ConfChangeRules.AutomaticChange;
 import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;

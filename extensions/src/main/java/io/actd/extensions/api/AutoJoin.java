@@ -25,6 +25,7 @@ public interface AutoJoin extends MembershipMode {
      * process exits.
      *
      * @param member has caught up before it was removed
+     * @param removed the message of a removed member with manual membership
      */
-    Optional<String> exitMessage(MemberApi member);
+    Optional<String> exitMessage(MemberApi member, String removed);
 }

@@ -17,11 +17,13 @@ import io.actd.requests.RpcMethod;
 import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.StateExtension;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +53,7 @@ public final class MemberSetup {
     private final List<CallListener> callListeners = new ArrayList<>();
     private final List<RpcMethod<?>> methods = new ArrayList<>();
     private final List<Function<RequestProcessor, HttpHandler>> httpHandlers = new ArrayList<>();
-    private final List<Consumer<MemberConfig>> startingTasks = new ArrayList<>();
+    private final List<BiConsumer<Path, Path>> startingTasks = new ArrayList<>();
     private final List<StartTask> openedTasks = new ArrayList<>();
     private final List<StartTask> servingTasks = new ArrayList<>();
     private final List<Runnable> closedTasks = new ArrayList<>();
@@ -117,9 +119,12 @@ public final class MemberSetup {
         externalTokens = tokens;
     }
 
-    /** Observes the events of the member's actors. */
-    public void addMemberListener(MemberListener listener) {
-        memberListeners.add(listener);
+    /**
+     * Observes the events of the member's actors. The listener runs on the thread that caused the event, so it must be
+     * thread-safe and must not block.
+     */
+    public void addMemberListener(Consumer<MemberEvent> listener) {
+        memberListeners.add(listener::accept);
     }
 
     /**
@@ -137,16 +142,17 @@ public final class MemberSetup {
     }
 
     /**
-     * Runs a task before the member opens or creates its files. The configuration has no IDs yet. The task may block,
-     * and fails the start by throwing an {@link java.io.UncheckedIOException} with a message for the operator.
+     * Runs a task before the member opens or creates its files. It takes the data directory and the directory of the
+     * WAL. The task may block, and fails the start by throwing an {@link java.io.UncheckedIOException} with a message
+     * for the operator.
      */
-    public void onStarting(Consumer<MemberConfig> task) {
+    public void onStarting(BiConsumer<Path, Path> task) {
         startingTasks.add(task);
     }
 
     /** Runs the tasks of {@link #onStarting}. */
     public void starting(MemberConfig config) {
-        startingTasks.forEach(task -> task.accept(config));
+        startingTasks.forEach(task -> task.accept(config.dataDir(), config.walDir()));
     }
 
     /** Runs a task when the member has opened its store. The member may have no leader yet, and its store may lag. */

@@ -35,7 +35,7 @@ public final class AuditExtension implements Extension {
         setup.metrics().counter("actd_audit_dropped_total", "Audit log lines dropped.", file::dropped);
         var log = new AuditLog(file, settings.member(), settings.kinds(), settings.prefixes(), readers);
         setup.addCallListener(log);
-        setup.addMemberListener(log);
+        setup.addMemberListener(log::onEvent);
     }
 
     /** The timer ends with the member's actor system. */

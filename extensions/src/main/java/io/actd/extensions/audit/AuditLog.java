@@ -3,7 +3,6 @@ package io.actd.extensions.audit;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberEvent;
-import io.actd.actors.api.MemberListener;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.ReadLogRequest;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param readers sums up the calls of those who follow the Raft log
  */
 record AuditLog(AuditSink sink, String member, Set<AuditKind> kinds, List<ByteString> prefixes, LogReaders readers)
-        implements CallListener, MemberListener {
+        implements CallListener {
     @Override
     public @Nullable Observer onBegin(RpcMethod<?> method, CallContext call) {
         return method.descriptor().isServerStreaming()
@@ -62,8 +61,7 @@ record AuditLog(AuditSink sink, String member, Set<AuditKind> kinds, List<ByteSt
         return records(AuditKind.of(operation.policy().kind())) ? new Entry(method, operation.request(), call) : null;
     }
 
-    @Override
-    public void onEvent(MemberEvent event) {
+    void onEvent(MemberEvent event) {
         if (event instanceof MemberEvent.FromExtension(MembershipEvent change) && records(AuditKind.ADMIN)) {
             write(change);
         }

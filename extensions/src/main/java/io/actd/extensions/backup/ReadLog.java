@@ -7,10 +7,10 @@ import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -20,8 +20,8 @@ import java.util.function.Supplier;
  * Returns a page of the entries that this member has applied, for a continuous backup. If the request tells the age of
  * the backup, the request is also published as an event, so that other extensions can report that age.
  */
-public record ReadLog(ReadLogRequest request, Supplier<AppliedLog> log, Consumer<Message> publisher)
-        implements Procedure, UserOperation {
+public record ReadLog(ReadLogRequest request, Supplier<LogPages> log, Consumer<Message> publisher)
+        implements Procedure, Operation.ForUser {
     @Override
     public Policy policy() {
         return Policy.read(Priority.BULK, Kind.BACKUP, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);

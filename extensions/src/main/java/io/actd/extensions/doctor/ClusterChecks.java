@@ -4,7 +4,7 @@ import static io.actd.extensions.doctor.Findings.duration;
 import static io.actd.extensions.doctor.Findings.quoted;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.api.TransferReason;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.extensions.timetravel.MassDelete;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.AlarmType;

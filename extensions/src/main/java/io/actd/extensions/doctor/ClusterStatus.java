@@ -10,7 +10,7 @@ import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.UserOperation;
+import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -25,7 +25,7 @@ public record ClusterStatus(
         String servicePrefix,
         BooleanSupplier caughtUp,
         StandbyExtension.StatusSource standby)
-        implements Procedure, UserOperation {
+        implements Procedure, Operation.ForUser {
     @Override
     public Policy policy() {
         return Policy.read(

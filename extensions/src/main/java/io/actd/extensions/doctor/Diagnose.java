@@ -9,8 +9,8 @@ import io.actd.protocol.extension.DiagnoseRequest;
 import io.actd.protocol.extension.DiagnoseResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.Right;
-import io.actd.statemachine.operation.UserOperation;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Permissions.Right;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +21,7 @@ public record Diagnose(
         DiagnoseRequest request,
         ClusterStatus clusterStatus,
         Timeline timeline,
-        @Nullable UndoableDeletes undoable) implements Procedure, UserOperation {
+        @Nullable UndoableDeletes undoable) implements Procedure, Operation.ForUser {
     @Override
     public Policy policy() {
         return clusterStatus.policy();

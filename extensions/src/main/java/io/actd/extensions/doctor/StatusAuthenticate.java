@@ -7,8 +7,8 @@ import io.actd.protocol.extension.StatusAuthenticateRequest;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.requests.auth.Tokens;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * Exchanges a password for a token without a quorum. The password is compared with this member's applied state, which
  * may be out of date. So the token is known only here, and gives access only to the status of the cluster.
  */
-public record StatusAuthenticate(StatusAuthenticateRequest request) implements Procedure, SimpleOperation {
+public record StatusAuthenticate(StatusAuthenticateRequest request) implements Procedure, Operation.Simple {
     @Override
     public Policy policy() {
         return Policy.read(

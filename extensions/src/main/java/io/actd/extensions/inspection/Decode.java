@@ -7,17 +7,17 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.extension.DecodeRequest;
 import io.actd.protocol.extension.DecodeResponse;
 import io.actd.protocol.extension.DecodedValue;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 
 /**
  * Decodes the Kubernetes objects and the values of Pekko Persistence in the request. It reads nothing from the store,
  * so any user may call it.
  */
-public record Decode(DecodeRequest request) implements Query.WithWorkingMemory, UserOperation {
+public record Decode(DecodeRequest request) implements Query.WithWorkingMemory, Operation.ForUser {
     private static final int MAX_VALUES = 100;
     private static final int MAX_KEY_BYTES = 64;
 

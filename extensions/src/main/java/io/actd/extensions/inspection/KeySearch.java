@@ -7,8 +7,6 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.KeySlice;
 import io.actd.persistence.mvcc.read.RangeSelection;
-import io.actd.persistence.mvcc.read.ReadCost;
-import io.actd.persistence.mvcc.read.ReadTxn;
 import io.actd.protocol.extension.DecodeOptions;
 import io.actd.protocol.extension.DecodedValue;
 import io.actd.protocol.extension.SearchRequest;
@@ -39,7 +37,7 @@ final class KeySearch {
     private record Candidate(byte[] key, boolean matches) {}
 
     private final KeySlice.Cursor keys;
-    private final ReadTxn txn;
+    private final MvccStore store;
     private final long revision;
     private final SearchRequest request;
     private final long limit;
@@ -56,7 +54,7 @@ final class KeySearch {
         this.keys = store.index()
                 .keys(request.getPageToken().isEmpty() ? range : KeyRange.of(request.getPageToken(), range.end()))
                 .ascending();
-        this.txn = store.reader().optimisticRead(revision);
+        this.store = store;
         this.revision = revision;
         this.request = request;
         this.decoder = new KubernetesDecoder(DecodeOptions.getDefaultInstance(), memory);
@@ -83,7 +81,7 @@ final class KeySearch {
             if (position < 0 || history.isTombstone(position)) continue;
             boolean matches = text.occursIn(key);
             if (!matches && !request.getValues()) continue;
-            int bytes = ReadCost.MIN_KEY_BYTES + (matches ? key.length : history.recordBytes(position));
+            int bytes = RangeSelection.MIN_KEY_BYTES + (matches ? key.length : history.recordBytes(position));
             if (!matches) values.add(history, position);
             candidates.add(new Candidate(key, matches));
             candidateBytes += bytes;
@@ -95,7 +93,7 @@ final class KeySearch {
 
     /** Moves the matching candidates to the response. Returns false if the page ends before the last one. */
     private boolean addCandidates() {
-        var next = txn.fetch(values).iterator(); // also fails if a compaction has removed keys
+        var next = store.fetch(values, revision).iterator(); // also fails if a compaction has removed keys
         values = new RangeSelection();
         for (var candidate : candidates) {
             if (decoder.workBytes() >= MAX_DECODING_BYTES) {

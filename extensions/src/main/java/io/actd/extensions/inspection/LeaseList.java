@@ -9,9 +9,9 @@ import io.actd.protocol.extension.LeaseListRequest;
 import io.actd.protocol.extension.LeaseListResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Returns one page of the leases that the caller may read, from this member's state, with the leader's remaining TTLs.
  */
 public record LeaseList(LeaseListRequest request, ByteString servicePrefix, Semaphore permits)
-        implements Procedure, UserOperation {
+        implements Procedure, Operation.ForUser {
     private static final Duration TTL_TIMEOUT = Duration.ofSeconds(1);
     private static final int BYTES_PER_PERMIT = 2048;
 

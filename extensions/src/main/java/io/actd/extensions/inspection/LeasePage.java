@@ -3,7 +3,7 @@ package io.actd.extensions.inspection;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.index.KeyRange;
-import io.actd.persistence.mvcc.read.ReadCost;
+import io.actd.persistence.mvcc.read.RangeSelection;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.LeaseInfo;
@@ -142,7 +142,7 @@ final class LeasePage {
         long count = 0;
         long bytes = 0;
         for (var key : leases.keysOf(lease.leaseId())) {
-            work += ReadCost.MIN_KEY_BYTES + key.size();
+            work += RangeSelection.MIN_KEY_BYTES + key.size();
             if (!mayRead(KeyRange.of(key, ByteString.EMPTY))) return null;
             count++;
             if (!whole && !keyFilter.occursIn(key.toByteArray())) continue;

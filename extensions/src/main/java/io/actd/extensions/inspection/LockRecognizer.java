@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.extensions.inspection.kubernetes.KubernetesDecoder;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.KeyRange;
-import io.actd.persistence.mvcc.read.ReadCost;
+import io.actd.persistence.mvcc.read.RangeSelection;
 import io.actd.protocol.PluginKeys;
 import io.actd.protocol.extension.HeldLock;
 import io.actd.protocol.mvcc.KeyValue;
@@ -124,7 +124,7 @@ final class LockRecognizer {
 
     private @Nullable KeyValue read(ByteString key) {
         var found = store.getAt(key, store.revision());
-        if (found != null) readBytes += Math.max(ReadCost.MIN_KEY_BYTES, found.getSerializedSize());
+        if (found != null) readBytes += Math.max(RangeSelection.MIN_KEY_BYTES, found.getSerializedSize());
         return found;
     }
 

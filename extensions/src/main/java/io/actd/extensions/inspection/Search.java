@@ -5,9 +5,9 @@ import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.SearchRequest;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 
 /** Returns one page of the keys under a prefix that contain a text. */

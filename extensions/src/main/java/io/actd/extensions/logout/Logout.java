@@ -7,8 +7,8 @@ import io.actd.protocol.extension.LogoutResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.requests.auth.Tokens;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * Makes all members reject a token. A token that is invalid already changes nothing, so that a stranger cannot fill the
  * log.
  */
-public record Logout(LogoutRequest request) implements Procedure, SimpleOperation {
+public record Logout(LogoutRequest request) implements Procedure, Operation.Simple {
     /** Is linearizable, because another member may just have issued the token. */
     @Override
     public Policy policy() {

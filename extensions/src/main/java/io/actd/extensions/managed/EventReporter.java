@@ -1,7 +1,6 @@
 package io.actd.extensions.managed;
 
 import io.actd.extensions.api.TerminalText;
-import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MembershipEvent;
 import java.util.Locale;
@@ -33,7 +32,7 @@ final class EventReporter {
             onEvent.accept(event);
             log.atInfo()
                     .addKeyValue("action", event.getAction().name().toLowerCase(Locale.ROOT))
-                    .addKeyValue("member-id", MemberIds.hex(event.getMemberId()))
+                    .addKeyValue("member-id", Long.toHexString(event.getMemberId()))
                     .addKeyValue("member-name", event.getName())
                     .addKeyValue("reason", event.getReason())
                     .addArgument(TerminalText.SHOWN)

@@ -1,7 +1,6 @@
 package io.actd.extensions.managed;
 
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.bootstrap.ClusterInfoService;
 import io.actd.actors.bootstrap.MembershipMode;
 import io.actd.actors.bootstrap.StartContext;
 import io.actd.actors.member.MemberApi;
@@ -171,8 +170,7 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
                     Kind.PERMANENT,
                     describe(predecessors.getFirst()) + " has another disk, and --replace-lost-disks is false");
         }
-        if (!ManagedTable.of(leader).isEnabled()
-                && (lostId == 0 || ClusterInfoService.isReplacingOther(table, lostId))) {
+        if (!ManagedTable.of(leader).isEnabled() && (lostId == 0 || table.isReplacingOther(lostId))) {
             return reject(
                     Kind.TEMPORARY,
                     "the leader has not turned on managed membership yet; if this"
@@ -227,7 +225,7 @@ final class JoinAcceptor implements MembershipMode.JoinHandler {
     }
 
     private static boolean isConnected(Member other, MemberApi leader) {
-        return other.getID() == leader.memberId() || leader.connections().isConnected(other.getID());
+        return other.getID() == leader.memberId() || leader.isConnected(other.getID());
     }
 
     private static JoinRejection rejectAsConnected(Member other) {

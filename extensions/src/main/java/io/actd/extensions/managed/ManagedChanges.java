@@ -1,14 +1,13 @@
 package io.actd.extensions.managed;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.ManagedChange;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.wal.ConfChange;
-import io.actd.statemachine.cluster.AutomaticChange;
+import io.actd.statemachine.cluster.ConfChangeRules.AutomaticChange;
 
 /** Encodes the conf changes of managed membership. Each carries the event that explains it. */
 final class ManagedChanges {
@@ -30,7 +29,7 @@ final class ManagedChanges {
                 .setReason(
                         lostId == 0
                                 ? "its process has started"
-                                : "replaces member " + MemberIds.hex(lostId) + ", whose disk was lost");
+                                : "replaces member " + Long.toHexString(lostId) + ", whose disk was lost");
         return encode(
                 replica, lostId, ManagedChange.newBuilder().setEvent(event).build());
     }

@@ -6,19 +6,18 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.ManagedUpdate;
 import io.actd.protocol.api.Member;
+import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.protocol.extension.MemberDrainResponse;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipSetRequest;
 import io.actd.protocol.extension.MembershipSetResponse;
 import io.actd.protocol.extension.MembershipSettings;
-import io.actd.statemachine.cluster.ClusterCommands;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.InternalCommand;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +78,7 @@ final class ManagedCommands {
     }
 
     /** A command of an operator, who needs the root role. */
-    interface OperatorCommand extends Command, RootOperation {
+    interface OperatorCommand extends Command, Operation.ForRoot {
         @Override
         default Policy policy() {
             return Policy.write(
@@ -185,7 +184,7 @@ final class ManagedCommands {
     }
 
     /** Records what the leader has observed or done. */
-    record Update(ManagedUpdate request, long unixMillis) implements InternalCommand {
+    record Update(ManagedUpdate request, long unixMillis) implements Command.Internal {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
@@ -202,7 +201,12 @@ final class ManagedCommands {
                         case EVENT -> () -> managed.update(request.getEvent().toBuilder(), next -> {});
                         case UPDATE_NOT_SET -> throw new RequestException(EtcdError.INVALID_REQUEST);
                     };
-            return ClusterCommands.change(state, same -> change.run());
+            return () -> {
+                change.run();
+                return Result.of(MemberListResponse.newBuilder()
+                        .setHeader(state.header(0))
+                        .addAllMembers(cluster.all()));
+            };
         }
 
         private Runnable enable(ManagedTable managed, MembershipSettings settings) {

@@ -1,7 +1,6 @@
 package io.actd.extensions.managed;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.member.MemberConfig;
 import io.actd.actors.member.MembershipController;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipSettings;
@@ -21,9 +20,8 @@ import org.jspecify.annotations.Nullable;
 record ManagedController(@Nullable MembershipSettings flags, Consumer<MembershipEvent> onEvent)
         implements MembershipController {
     @Override
-    public Runnable start(MemberApi member, MemberConfig config, Spawner spawner) {
-        var manager =
-                spawner.spawn(MembershipManager.create(member, config.electionTimeout(), this), "membership-manager");
+    public Runnable start(MemberApi member, Duration electionTimeout, Spawner spawner) {
+        var manager = spawner.spawn(MembershipManager.create(member, electionTimeout, this), "membership-manager");
         return () -> manager.tell(MembershipManager.ReachabilityChanged.INSTANCE);
     }
 

@@ -13,11 +13,12 @@ import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipSettings;
+import io.actd.requests.Procedure;
 import io.actd.requests.RpcMethod;
-import io.actd.requests.cluster.ClusterChange;
-import io.actd.statemachine.NamedBucket;
+import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.StateExtension;
-import io.actd.statemachine.Table;
+import io.actd.statemachine.StateExtension.NamedBucket;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;
 import io.grpc.MethodDescriptor;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -117,14 +117,13 @@ public final class ManagedExtension implements Extension, StateExtension {
         setup.addMethod(
                 RpcMethod.of(ExtensionGrpc.getMemberDrainMethod(), request -> new ManagedCommands.Drain(request, 0))
                         .at("/v3/actd/member/drain"));
-        setup.addMethod(guarded(ClusterGrpc.getMemberAddMethod(), ClusterChange.Add::new));
-        setup.addMethod(guarded(ClusterGrpc.getMemberPromoteMethod(), ClusterChange.Promote::new));
-        setup.addMethod(guarded(ClusterGrpc.getMemberRemoveMethod(), ClusterChange.Remove::new));
+        setup.addMethod(guarded(ClusterGrpc.getMemberAddMethod()));
+        setup.addMethod(guarded(ClusterGrpc.getMemberPromoteMethod()));
+        setup.addMethod(guarded(ClusterGrpc.getMemberRemoveMethod()));
     }
 
-    private static <Q extends Message> RpcMethod<Q> guarded(
-            MethodDescriptor<Q, ?> method, Function<Q, ClusterChange> manual) {
-        return RpcMethod.of(method, manual.andThen(OperatorChange::new));
+    private static <Q extends Message> RpcMethod<Q> guarded(MethodDescriptor<Q, ?> method) {
+        return RpcMethod.of(method, request -> new OperatorChange((Procedure) RpcMethods.operationOf(method, request)));
     }
 
     /** Warns if the cluster's settings are not those of the flags. */

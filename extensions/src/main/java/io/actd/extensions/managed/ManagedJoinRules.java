@@ -1,16 +1,9 @@
 package io.actd.extensions.managed;
 
 import com.google.common.collect.Iterables;
-import io.actd.actors.bootstrap.ClusterDescription;
-import io.actd.actors.bootstrap.JoinRules;
-import io.actd.actors.bootstrap.Joining;
-import io.actd.actors.bootstrap.PeerIncarnations;
+import io.actd.actors.bootstrap.MembershipMode.JoinRules;
+import io.actd.actors.bootstrap.MembershipMode.Joiner;
 import io.actd.actors.bootstrap.StartContext;
-import io.actd.actors.bootstrap.StartProtocol.Query;
-import io.actd.actors.bootstrap.StartProtocol.RecordIncarnation;
-import io.actd.actors.bootstrap.StartProtocol.StartMember;
-import io.actd.actors.bootstrap.StartProtocol.Stop;
-import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.join.ClusterIncarnation;
 import io.actd.protocol.join.ClusterInfoRequest;
 import io.actd.protocol.join.ClusterInfoResponse;
@@ -41,24 +34,18 @@ final class ManagedJoinRules implements JoinRules {
 
     private final StartContext context;
     private final ProcessFlags flags;
-    private final Joining joining;
-    private final PeerIncarnations peers;
+    private final Joiner joiner;
 
     /** Null on a first start; otherwise the only incarnation that may be joined, or 0 for any. */
     private final @Nullable Long formerIncarnationId;
 
-    /** The incarnation that the disk records. */
-    private Incarnation found;
-
     private @Nullable Long connectedSinceNanos;
 
-    ManagedJoinRules(StartContext context, ProcessFlags flags, Joining joining) {
+    ManagedJoinRules(StartContext context, ProcessFlags flags, Joiner joiner) {
         this.context = context;
         this.flags = flags;
-        this.joining = joining;
-        this.peers = joining.peers();
-        this.formerIncarnationId = joining.formerIncarnationId();
-        this.found = joining.disk().incarnation();
+        this.joiner = joiner;
+        this.formerIncarnationId = joiner.formerIncarnationId();
     }
 
     @Override
@@ -86,11 +73,11 @@ final class ManagedJoinRules implements JoinRules {
         var last = context.responses().get(address);
         if (last == null || !last.getHasLeader() || whyForeign(address, last) != null) return request;
         long incarnation = last.getIncarnation().getId();
-        if (!peers.mayJoin(incarnation, true)) return request;
+        if (!joiner.mayJoin(incarnation, true)) return request;
         return request.setJoin(JoinRequest.newBuilder()
                 .setIncarnation(incarnation)
                 .setFlags(flags.toBuilder().clearInitialMembers())
-                .setDisk(joining.disk().disk())
+                .setDisk(joiner.diskId())
                 .addAllUnreachedUrls(Iterables.filter(flags.getPeerUrlsList(), url -> !context.wasReachedAt(url))));
     }
 
@@ -104,16 +91,14 @@ final class ManagedJoinRules implements JoinRules {
     }
 
     private void onFound(ClusterIncarnation incarnation) {
-        if (knowsCluster() || incarnation.getId() == found.id()) return;
-        found = ClusterDescription.decode(incarnation);
-        context.emit(new RecordIncarnation(found));
+        if (knowsCluster() || incarnation.getId() == joiner.recordedIncarnationId()) return;
+        joiner.recordIncarnation(incarnation);
     }
 
     @Override
-    public @Nullable StartMember onResponse(Query query, ClusterInfoResponse response) {
+    public void onResponse(ClusterInfoResponse response) {
         if (response.hasFlags() && response.hasIncarnation()) onFound(response.getIncarnation());
         if (response.hasRejection()) onRejection(response.getRejection());
-        return null;
     }
 
     private void onRejection(JoinRejection rejection) {
@@ -123,12 +108,12 @@ final class ManagedJoinRules implements JoinRules {
             case CONNECTED -> {
                 if (connectedSinceNanos == null) connectedSinceNanos = context.nanos();
                 if (context.hasPassed(connectedSinceNanos, electionTimeouts(CONNECTED_TIMEOUTS))) {
-                    context.emit(new Stop(Stop.Cause.REJECTED, reason));
+                    context.stopAsRejected(reason);
                 }
             }
-            case DRAINED -> context.emit(new Stop(Stop.Cause.REMOVED, reason));
-            case DISK_USED -> context.emit(new Stop(Stop.Cause.DISK_USED, reason));
-            case PERMANENT, UNRECOGNIZED -> context.emit(new Stop(Stop.Cause.REJECTED, reason));
+            case DRAINED -> context.stopAsRemoved(reason);
+            case DISK_USED -> context.stopAsDiskUsed(reason);
+            case PERMANENT, UNRECOGNIZED -> context.stopAsRejected(reason);
         }
     }
 
@@ -138,14 +123,14 @@ final class ManagedJoinRules implements JoinRules {
      */
     @Override
     public void checkRejected() {
-        if (!peers.mayJoin(0, false)) return;
+        if (!joiner.mayJoin(0, false)) return;
         String reason = null;
         for (var entry : context.responses().entrySet()) {
             var foreign = whyForeign(entry.getKey(), entry.getValue());
             if (foreign == null) return;
             if (entry.getValue().getHasLeader() && context.isConfigured(entry.getKey())) reason = foreign;
         }
-        if (reason != null) context.emit(new Stop(Stop.Cause.REJECTED, "cannot join the cluster: " + reason));
+        if (reason != null) context.stopAsRejected("cannot join the cluster: " + reason);
     }
 
     /**
@@ -154,7 +139,7 @@ final class ManagedJoinRules implements JoinRules {
      */
     @Override
     public boolean knowsCluster() {
-        return formerIncarnationId != null || (found.id() != 0 && !joining.resumesBootstrapOf(found));
+        return formerIncarnationId != null || (joiner.recordedIncarnationId() != 0 && !joiner.resumesBootstrap());
     }
 
     @Override
@@ -192,7 +177,7 @@ final class ManagedJoinRules implements JoinRules {
 
     @Override
     public @Nullable String bootstrapDelay() {
-        if (!peers.mayJoin(0, false)) {
+        if (!joiner.mayJoin(0, false)) {
             return "bootstrapping needs a response from every address that accepts connections";
         }
         if (!context.hasPassed(context.startNanos, electionTimeouts(LISTEN_TIMEOUTS))) {

@@ -1,8 +1,8 @@
 package io.actd.extensions.managed;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.grpc.metrics.MetricRegistry.MetricFamily;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipSettings;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;

@@ -1,15 +1,13 @@
 package io.actd.extensions.managed;
 
-import io.actd.actors.bootstrap.JoinRules;
-import io.actd.actors.bootstrap.Joining;
-import io.actd.actors.bootstrap.RunningRules;
+import io.actd.actors.bootstrap.MembershipMode;
+import io.actd.actors.bootstrap.MembershipMode.JoinRules;
+import io.actd.actors.bootstrap.MembershipMode.RunningRules;
 import io.actd.actors.bootstrap.StartContext;
 import io.actd.actors.member.MemberApi;
-import io.actd.actors.member.MemberRemovedException;
 import io.actd.extensions.api.AutoJoin;
 import io.actd.extensions.api.Url;
 import io.actd.persistence.environment.Clock;
-import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ProcessFlags;
 import java.time.Duration;
@@ -46,15 +44,15 @@ record ManagedMode(ProcessFlags processFlags, Supplier<List<Url>> discovery, Str
     static List<Member> initialMembers(ProcessFlags flags) {
         return flags.getInitialMembersList().stream()
                 .map(name -> Member.newBuilder()
-                        .setID(MemberIds.initial(List.of(name), "," + flags.getToken()))
+                        .setID(MembershipMode.initialMemberId(List.of(name), "," + flags.getToken()))
                         .setName(name)
                         .build())
                 .toList();
     }
 
     @Override
-    public JoinRules joinRules(StartContext context, Joining joining) {
-        return new ManagedJoinRules(context, processFlags, joining);
+    public JoinRules joinRules(StartContext context, Joiner joiner) {
+        return new ManagedJoinRules(context, processFlags, joiner);
     }
 
     @Override
@@ -68,9 +66,8 @@ record ManagedMode(ProcessFlags processFlags, Supplier<List<Url>> discovery, Str
     }
 
     @Override
-    public Optional<String> exitMessage(MemberApi member) {
+    public Optional<String> exitMessage(MemberApi member, String removed) {
         var table = ManagedTable.of(member);
-        var removed = String.valueOf(new MemberRemovedException().getMessage());
         if (!table.isEnabled()) return Optional.of(removed);
         return table.isDrained(processFlags.getName()) ? Optional.of(removed + ": it was drained") : Optional.empty();
     }

@@ -2,13 +2,11 @@ package io.actd.extensions.managed;
 
 import com.google.common.collect.Iterables;
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.bootstrap.DuplicateBootstrapDetector;
 import io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence;
-import io.actd.actors.bootstrap.LocalMember;
-import io.actd.actors.bootstrap.RunningRules;
+import io.actd.actors.bootstrap.MembershipMode.LocalMember;
+import io.actd.actors.bootstrap.MembershipMode.RunningRules;
 import io.actd.actors.bootstrap.StartContext;
-import io.actd.actors.bootstrap.StartProtocol.Stop;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.join.ClusterInfoResponse;
 import java.util.ArrayList;
@@ -37,8 +35,8 @@ final class ManagedRunningRules implements RunningRules {
     }
 
     @Override
-    public Stop.@Nullable Cause onRemoved(LocalMember member, String address, ClusterInfoResponse response) {
-        return member.isPeer(response) ? Stop.Cause.REMOVED : null;
+    public boolean believesRemoval(LocalMember member, String address, ClusterInfoResponse response) {
+        return member.isPeer(response);
     }
 
     @Override
@@ -54,14 +52,14 @@ final class ManagedRunningRules implements RunningRules {
      */
     static Evidence evidence(DuplicateBootstrapDetector own, ClusterInfoResponse response) {
         if (own.incarnation().initialDisks().isEmpty() || !response.getReady()) return Evidence.NONE;
-        var other = ClusterDescription.of(response);
+
         // A restored or converted cluster does not have the ID that its flags would give it.
-        boolean same = other.id() == own.clusterId()
-                || ClusterDescription.idOf(ManagedMode.initialMembers(response.getFlags())) == own.clusterId();
-        long since = other.incarnation().sinceMillis();
-        if (!same || own.isSameBootstrap(other)) return Evidence.NONE;
+        boolean same = response.getClusterId() == own.clusterId()
+                || own.isClusterOf(ManagedMode.initialMembers(response.getFlags()));
+        long since = response.getIncarnation().getSince();
+        if (!same || own.isSameBootstrap(response)) return Evidence.NONE;
         if (since == 0 || since >= own.incarnation().sinceMillis()) {
-            return DuplicateBootstrapDetector.ifRecovered(other);
+            return DuplicateBootstrapDetector.ifRecovered(response);
         }
         // Disks of a deleted installation can elect a leader too, but they were not running when this cluster began.
         boolean revived = own.age().compareTo(DuplicateBootstrapDetector.RECENT) >= 0

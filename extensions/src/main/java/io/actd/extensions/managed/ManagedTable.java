@@ -1,7 +1,6 @@
 package io.actd.extensions.managed;
 
-import io.actd.actors.api.ReadApi;
-import io.actd.actors.cluster.StatusExchange;
+import io.actd.actors.member.MemberApi;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.EtcdError;
@@ -9,10 +8,10 @@ import io.actd.protocol.api.Member;
 import io.actd.protocol.extension.ClusterStatusResponse;
 import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MembershipEvent;
-import io.actd.statemachine.Table;
-import io.actd.statemachine.cluster.AutomaticChange;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.cluster.ConfChangeRules;
+import io.actd.statemachine.cluster.ConfChangeRules.AutomaticChange;
 import io.actd.statemachine.operation.State;
 import java.util.Collections;
 import java.util.function.Consumer;
@@ -50,7 +49,7 @@ public final class ManagedTable implements Table, ConfChangeRules {
     }
 
     /** Returns the current table of a member. */
-    public static ManagedTable of(ReadApi member) {
+    public static ManagedTable of(MemberApi member) {
         return of(member.state().current());
     }
 
@@ -158,7 +157,7 @@ public final class ManagedTable implements Table, ConfChangeRules {
         if (!state.hasSettings()) return;
         status.setManaged(state.toBuilder().clearZones());
         for (var member : status.getMembersBuilderList()) {
-            if (!StatusExchange.hasResponded(member.build())) {
+            if (!MemberApi.hasResponded(member.build())) {
                 member.setZone(state.getZonesOrDefault(member.getMember().getID(), ""));
             }
         }

@@ -1,6 +1,5 @@
 package io.actd.extensions.managed;
 
-import io.actd.actors.cluster.StatusExchange;
 import io.actd.actors.member.MemberApi;
 import io.actd.extensions.managed.MemberView.Flag;
 import io.actd.persistence.environment.Clock;
@@ -117,7 +116,7 @@ final class MemberTracker {
         long sinceResponse = id == member.memberId() ? 0 : member.connections().nanosSinceHeartbeatResponse(id);
         if (sinceResponse < now - seen.responsiveNanos) seen.responsiveNanos = now - sinceResponse;
         boolean silent = sinceResponse > SILENCE_TIMEOUTS * electionTimeout.toNanos();
-        boolean reported = StatusExchange.hasResponded(status);
+        boolean reported = MemberApi.hasResponded(status);
         boolean unfit = status.getStopping() || !status.getProblem().isEmpty() || !status.getManaged();
         boolean down = silent || !status.getReachable();
         if (down || (reported && unfit)) seen.unstableNanos = now;

@@ -1,9 +1,7 @@
 package io.actd.extensions.managed;
 
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.api.TransferReason;
-import io.actd.actors.cluster.StatusExchange;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.actors.member.MemberApi;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.Feature;
@@ -15,11 +13,11 @@ import io.actd.protocol.extension.ManagedMembership;
 import io.actd.protocol.extension.MemberStatus;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.MembershipSettings;
-import io.actd.statemachine.CommandPayload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -156,9 +154,9 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
                 polled.managed(), polled.statuses(), polled.index(), polled.replicated(), transferFailed);
         var update = modeUpdate(polled).or(() -> zoneUpdate(polled));
         if (update.isPresent()) {
-            member.proposeInTerm(
-                    current.term,
+            member.proposeInternal(
                     command(update.get()),
+                    current.term,
                     outcome -> self.tell(new Completed(current, MembershipEvent.getDefaultInstance(), outcome)));
             return;
         }
@@ -176,9 +174,8 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
         boolean enabled = polled.managed().hasSettings();
         boolean skipsAbsent =
                 !enabled && polled.tracker().hasHeardAll(); // or a member that dies at once would never be replaced
-        Predicate<MemberStatus> agrees = status -> StatusExchange.hasResponded(status)
-                ? status.getManaged() != enabled
-                : skipsAbsent && !status.getReachable();
+        Predicate<MemberStatus> agrees = status ->
+                MemberApi.hasResponded(status) ? status.getManaged() != enabled : skipsAbsent && !status.getReachable();
         if (!polled.statuses().stream().allMatch(agrees)) return Optional.empty();
         return Optional.of(
                 flags == null
@@ -198,7 +195,7 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
             var otherwise = polled.managed().containsZones(id)
                     ? recorded
                     : member.reachability().zoneOf(id);
-            var zone = StatusExchange.hasResponded(status) ? status.getZone() : otherwise;
+            var zone = MemberApi.hasResponded(status) ? status.getZone() : otherwise;
             if (!zone.equals(recorded) && ManagedCommands.isZone(zone)) {
                 return Optional.of(ManagedUpdate.newBuilder().setMemberId(id).setZone(zone));
             }
@@ -216,9 +213,9 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
                 .setName(decision.member().name())
                 .setReason(decision.reason())
                 .build();
-        ResponseCallback completed = outcome -> self.tell(new Completed(polled.tracker(), event, outcome));
+        Consumer<Outcome> completed = outcome -> self.tell(new Completed(polled.tracker(), event, outcome));
         if (decision.action() == MembershipEvent.Action.TRANSFER_LEADERSHIP) {
-            member.transferLeadership(event.getMemberId(), TransferReason.PLACEMENT, completed);
+            member.transferLeadership(event.getMemberId(), TransferReason.PLACEMENT, completed::accept);
             return;
         }
         var change = ManagedChange.newBuilder()
@@ -226,7 +223,8 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
                 .setEvent(event)
                 .setMovingFrom(decision.movingFrom());
         member.changeMembers(
-                new MemberChange.Automatic(ManagedChanges.of(change.build()), polled.tracker().term), completed);
+                new MemberChange.Automatic(ManagedChanges.of(change.build()), polled.tracker().term),
+                completed::accept);
     }
 
     private void onCompleted(Completed completed) {
@@ -241,15 +239,15 @@ final class MembershipManager extends AbstractMatchingBehavior<MembershipManager
                     .addKeyValue("error", failure.error().text())
                     .log("a membership change has failed; deciding again");
         } else if (transfer) {
-            member.propose(command(ManagedUpdate.newBuilder().setEvent(event)), outcome -> {});
+            member.proposeInternal(command(ManagedUpdate.newBuilder().setEvent(event)), 0, outcome -> {});
         } else {
             poll(); // the second step of a move follows at once
         }
     }
 
-    private CommandPayload command(ManagedUpdate.Builder update) {
-        return member.internalCommand(InternalRaftRequest.newBuilder()
+    private InternalRaftRequest.Builder command(ManagedUpdate.Builder update) {
+        return InternalRaftRequest.newBuilder()
                 .setUnixMillis(clock.epochMillis())
-                .setManagedUpdate(update));
+                .setManagedUpdate(update);
     }
 }

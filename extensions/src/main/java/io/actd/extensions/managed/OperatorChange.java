@@ -3,6 +3,7 @@ package io.actd.extensions.managed;
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.api.MemberListResponse;
@@ -11,10 +12,10 @@ import io.actd.protocol.api.MemberRemoveResponse;
 import io.actd.protocol.extension.MemberDrainRequest;
 import io.actd.protocol.extension.MemberDrainResponse;
 import io.actd.requests.Call;
+import io.actd.requests.Procedure;
 import io.actd.requests.RpcException;
-import io.actd.requests.cluster.ClusterChange;
-import io.actd.statemachine.cluster.MemberList;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.requests.service.RpcMethods;
+import io.actd.statemachine.operation.Operation;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param manual the operation of the core
  */
-record OperatorChange(ClusterChange manual) implements ClusterChange {
+record OperatorChange(Procedure manual) implements Procedure, Operation.Delegating {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -39,15 +40,16 @@ record OperatorChange(ClusterChange manual) implements ClusterChange {
     }
 
     @Override
-    public void validate(RequestLimits limits) {
-        manual.validate(limits);
+    public Operation delegate() {
+        return manual;
     }
 
     @Override
     public CompletionStage<Message> execute(Call call) {
         if (!ManagedTable.of(call.member()).isEnabled()) return propose(call);
         // This member catches up first, because the client may just have paused or resumed through another one.
-        var list = new MemberList(
+        var list = RpcMethods.operationOf(
+                ClusterGrpc.getMemberListMethod(),
                 MemberListRequest.newBuilder().setLinearizable(true).build());
         return call.execute(list, MemberListResponse.class).thenCompose(current -> executeManaged(call));
     }

@@ -3,7 +3,7 @@ package io.actd.extensions.quota;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.api.QuotaDefaults;
-import io.actd.statemachine.lease.LeaseGrant;
+import io.actd.statemachine.lease.LeaseTable;
 
 /**
  * The space and heap of this member, from which the default limits of tenants follow. Members differ in both, so the
@@ -27,8 +27,8 @@ record Capacity(long quotaBytes, MemoryBudgets.Share heap) {
                         quotas)
                 : UNLIMITED_SPACE_SHARE_BYTES;
         long heapBytes = share(heap.limitBytes(), heap.usedBytes(), quotas);
-        long leases =
-                Math.min(spaceBytes / 4 / LeaseGrant.COST.spaceBytes(), heapBytes / 2 / LeaseGrant.COST.heapBytes());
+        long leases = Math.min(
+                spaceBytes / 4 / LeaseTable.LEASE_COST.spaceBytes(), heapBytes / 2 / LeaseTable.LEASE_COST.heapBytes());
         return QuotaDefaults.newBuilder()
                 .setHistoryBytes(Math.max(1, spaceBytes))
                 .setHistoryHeapBytes(Math.max(1, heapBytes / 2))

@@ -5,17 +5,17 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.extension.QuotaListRequest;
 import io.actd.protocol.extension.QuotaListResponse;
 import io.actd.statemachine.auth.AuthState;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 
 /**
  * Lists the quotas of the prefixes that the caller may read, with their usage, and those of the caller's roles. The
  * right to monitor shows all.
  */
-public record QuotaList(QuotaListRequest request) implements Query, UserOperation {
+public record QuotaList(QuotaListRequest request) implements Query, Operation.ForUser {
     @Override
     public Policy policy() {
         var consistency = Consistency.of(request.getSerializable());

@@ -7,14 +7,14 @@ import io.actd.protocol.extension.QuotaSetRequest;
 import io.actd.protocol.extension.QuotaSetResponse;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.util.stream.LongStream;
 
 /** Creates, replaces or removes the quota of a prefix or a role. A limit below the current usage is accepted. */
-record QuotaSet(QuotaSetRequest request) implements Command, RootOperation {
+record QuotaSet(QuotaSetRequest request) implements Command, Operation.ForRoot {
     /** The number of quotas that a cluster may have. */
     static final int MAX_QUOTAS = 1000;
 

@@ -14,7 +14,7 @@ import io.actd.protocol.extension.Quota;
 import io.actd.protocol.extension.QuotaUsage;
 import io.actd.protocol.extension.RoleQuota;
 import io.actd.statemachine.StateExtension;
-import io.actd.statemachine.Table;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.AuthInfo;

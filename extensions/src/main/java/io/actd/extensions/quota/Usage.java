@@ -5,9 +5,9 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.extension.UsageRequest;
 import io.actd.protocol.extension.UsageRequest.Order;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.util.function.BooleanSupplier;
 

@@ -58,7 +58,7 @@ public final class RegistryExtension implements Extension {
                         || (member.restarted() && !api.status().hasLeader()));
         var dns = new DnsServer(
                 settings,
-                DnsFlags.nameServer(member.config().self().getClientURLsList()),
+                DnsFlags.nameServer(member.clientUrls()),
                 LocalClient.of(member, setup),
                 setup.environment(),
                 serving,

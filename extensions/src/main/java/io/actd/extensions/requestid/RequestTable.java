@@ -4,7 +4,7 @@ import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.raft.invariant.Invariant;
-import io.actd.statemachine.Table;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.operation.State;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -6,7 +6,6 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
@@ -141,8 +140,7 @@ final class ResultCodec {
 
     private static @Nullable Read read(CodedInputStream in) throws IOException {
         if (!in.readBool()) return null;
-        var revision = new ReadRevision(in.readUInt64(), in.readUInt32());
-        return new Read(RangeRequest.parseFrom(in.readBytes()), revision);
+        return Read.at(in.readUInt64(), in.readUInt32(), RangeRequest.parseFrom(in.readBytes()));
     }
 
     private static RequestException unavailable(long revision, String reason) {

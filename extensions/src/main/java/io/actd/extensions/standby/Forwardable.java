@@ -3,25 +3,22 @@ package io.actd.extensions.standby;
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.StandbyUpdate;
+import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.extension.StandbyState;
-import io.actd.requests.lease.LeaseKeepAlive;
-import io.actd.requests.lease.LeaseQuery;
-import io.actd.statemachine.kv.Compact;
-import io.actd.statemachine.kv.DeleteRange;
-import io.actd.statemachine.kv.Put;
-import io.actd.statemachine.kv.Txn;
-import io.actd.statemachine.lease.LeaseGrant;
-import io.actd.statemachine.lease.LeaseRevoke;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletionStage;
@@ -35,18 +32,21 @@ import org.jspecify.annotations.Nullable;
 record Forwardable<Q extends Message, R extends Message>(MethodDescriptor<Q, R> method, Q request) {
     /** Returns null for an operation that is not forwarded. */
     static @Nullable Forwardable<?, ?> of(Operation operation) {
-        return switch (operation) {
-            case Put put -> new Forwardable<>(KVGrpc.getPutMethod(), put.request());
-            case DeleteRange delete -> new Forwardable<>(KVGrpc.getDeleteRangeMethod(), delete.request());
-            case Txn txn -> new Forwardable<>(KVGrpc.getTxnMethod(), txn.request());
-            case Compact compact -> // a client that asks for it waits for the records of the standby instead
+        // A Txn that only reads is no command. A physical compaction is none either, but runs one.
+        boolean isCommand = operation instanceof Command;
+        return switch (operation.request()) {
+            case PutRequest put -> new Forwardable<>(KVGrpc.getPutMethod(), put);
+            case DeleteRangeRequest delete -> new Forwardable<>(KVGrpc.getDeleteRangeMethod(), delete);
+            case TxnRequest txn when isCommand -> new Forwardable<>(KVGrpc.getTxnMethod(), txn);
+            case CompactionRequest compact
+            when isCommand -> // a client that asks for it waits for the records of the standby instead
                 new Forwardable<>(
                         KVGrpc.getCompactMethod(),
-                        compact.request().toBuilder().clearPhysical().build());
-            case LeaseGrant grant -> new Forwardable<>(LeaseGrpc.getLeaseGrantMethod(), grant.request());
-            case LeaseRevoke revoke -> new Forwardable<>(LeaseGrpc.getLeaseRevokeMethod(), revoke.request());
-            case LeaseKeepAlive renewal -> new Forwardable<>(LeaseGrpc.getLeaseKeepAliveMethod(), renewal.request());
-            case LeaseQuery.TimeToLive ttl -> new Forwardable<>(LeaseGrpc.getLeaseTimeToLiveMethod(), ttl.request());
+                        compact.toBuilder().clearPhysical().build());
+            case LeaseGrantRequest grant -> new Forwardable<>(LeaseGrpc.getLeaseGrantMethod(), grant);
+            case LeaseRevokeRequest revoke -> new Forwardable<>(LeaseGrpc.getLeaseRevokeMethod(), revoke);
+            case LeaseKeepAliveRequest renewal -> new Forwardable<>(LeaseGrpc.getLeaseKeepAliveMethod(), renewal);
+            case LeaseTimeToLiveRequest ttl -> new Forwardable<>(LeaseGrpc.getLeaseTimeToLiveMethod(), ttl);
             default -> null;
         };
     }

@@ -2,8 +2,7 @@ package io.actd.extensions.standby;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.mvcc.revision.KeyValueDecoder;
-import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.persistence.mvcc.revision.RevisionRecord;
 import io.actd.protocol.mvcc.Event;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -62,26 +61,24 @@ final class HistoryCopy {
         if (kv.getModRevision() != eventRevision) nextSub = 0;
         eventRevision = kv.getModRevision();
         if (event.getType() == Event.EventType.DELETE) {
-            addRecord(
-                    RevisionKeys.tombstone(eventRevision, nextSub++),
-                    KeyValueDecoder.tombstone(kv.getKey().toByteArray()));
+            addRecord(RevisionRecord.tombstone(eventRevision, nextSub++, kv.getKey()));
         } else {
-            addRecord(RevisionKeys.put(eventRevision, nextSub++), kv.toByteArray());
+            addRecord(RevisionRecord.put(eventRevision, nextSub++, kv));
         }
     }
 
     /** Takes a record of the bucket {@code key}, and skips it if it has been copied. */
-    void addRecord(byte[] key, byte[] value) {
-        long revision = RevisionKeys.main(key);
-        if (revision == startRevision && value.length > 0) compare(key, value);
+    void addRecord(RevisionRecord record) {
+        long revision = record.revision();
+        if (revision == startRevision && !record.isPlaceholder()) compare(record);
         if (revision <= completeRevision) return;
         requireSameStart();
         long previous = proposer.lastRevision();
-        boolean isJump = value.length == 0 && (hasAdvanced() || isConfirmedAt(startRevision));
+        boolean isJump = record.isPlaceholder() && (hasAdvanced() || isConfirmedAt(startRevision));
         if (!isJump && revision != previous && revision != previous + 1) {
             throw new StandbyException("the source has sent revision " + revision + " after " + previous);
         }
-        proposer.add(key, value);
+        proposer.add(record);
     }
 
     /** Declares that the last added revision is complete. */
@@ -102,23 +99,24 @@ final class HistoryCopy {
      * A compaction at the first revision may have removed any change of a key but the last, and also that one if it is
      * a delete. So only the last change of each key counts, and its sub revision cannot be compared.
      */
-    private void compare(byte[] recordKey, byte[] value) {
+    private void compare(RevisionRecord record) {
         hasSeenStart = true;
-        var key = KeyValueDecoder.parse(value).getKey();
+        var key = record.keyValue().getKey();
         var store = member.store();
         var history = store.index().historyOf(key);
         int at = history == null ? -1 : history.find(startRevision);
         boolean isChanged = history != null && at >= 0 && history.main(at) == startRevision;
         boolean isSame;
         if (history == null || !isChanged) {
-            isSame = RevisionKeys.isTombstone(recordKey)
+            isSame = record.isTombstone()
                     && store.compactedRevision() >= startRevision
                     && (history == null || !history.isLiveAt(startRevision));
-        } else if (RevisionKeys.isTombstone(recordKey)) {
+        } else if (record.isTombstone()) {
             isSame = history.isTombstone(at);
         } else {
             isSame = Arrays.equals(
-                    value, store.backend().get(Bucket.KEY, RevisionKeys.put(startRevision, history.sub(at))));
+                    record.value(),
+                    store.backend().get(Bucket.KEY, RevisionRecord.keyOf(startRevision, history.sub(at))));
         }
         if (isSame) unexplained.remove(key);
         else if (unexplained.size() < MAX_UNEXPLAINED) unexplained.add(key);

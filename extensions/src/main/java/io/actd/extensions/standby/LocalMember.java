@@ -1,7 +1,5 @@
 package io.actd.extensions.standby;
 
-import com.google.protobuf.Message;
-import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.member.MemberApi;
 import io.actd.extensions.api.OpenedMember;
 import io.actd.extensions.standby.source.SourceTransport;
@@ -9,18 +7,15 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.GoDuration;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.protocol.extension.StandbyStatus;
-import io.actd.requests.maintenance.HealthRead;
 import io.actd.statemachine.auth.AuthState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /** The member in this process, with what its actors and its calls share as a standby. Thread-safe. */
@@ -46,7 +41,7 @@ final class LocalMember {
         this.api = opened.api();
         this.settings = settings;
         this.environment = environment;
-        this.checks = new SourceChecks(opened.config(), environment);
+        this.checks = new SourceChecks(opened, environment);
         var executor = opened.system().executionContext();
         var blocking = opened.system().dispatchers().lookup(DISPATCHER);
         var login = new SourceLogin(
@@ -136,18 +131,15 @@ final class LocalMember {
      * @param term the only term in which this member may append it, as its leader; 0 for any
      */
     CompletableFuture<?> propose(StandbyUpdate update, long term) {
-        var command = api.internalCommand(InternalRaftRequest.newBuilder()
+        var request = InternalRaftRequest.newBuilder()
                 .setUnixMillis(api.state().proposals().unixMillis())
-                .setStandbyUpdate(update));
-        Consumer<ResponseCallback> propose = term == 0
-                ? callback -> api.propose(command, callback)
-                : callback -> api.proposeInTerm(term, command, callback);
-        return ResponseCallback.ask(propose, Message.class);
+                .setStandbyUpdate(update);
+        return api.proposeInternal(request, term);
     }
 
     /** Completes when this member has applied all that its own cluster has committed. */
     CompletionStage<?> catchUp() {
-        return opened.processor().call(new HealthRead(false), 0, RangeResponse.class);
+        return opened.catchUp();
     }
 
     /** Completes when this member has a revision of the source, or fails after the timeout. */

@@ -70,7 +70,7 @@ record Poller(Attempt attempt, SourceMember from, UpdateProposer proposer) {
                 .thenCompose(header -> from.compactedRevision(
                         known,
                         Math.min(header.getRevision(), member().revision()),
-                        member().store().jumps()))
+                        member().store().jumps()::ceiling))
                 .thenCompose(compacted -> compacted > known && compacted <= member().revision()
                         ? proposer.compact(compacted)
                         : Stages.done());

@@ -2,6 +2,7 @@ package io.actd.extensions.standby;
 
 import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.mvcc.revision.RevisionRecord;
 import io.actd.protocol.ByteSizes;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.WatchResponse;
@@ -184,7 +185,7 @@ final class Replicator {
                 return proposer.produce(() -> {
                             if (!records.hasRecord()) return false;
                             progress.add((long) records.key().length + records.value().length);
-                            history.addRecord(records.key(), records.value());
+                            history.addRecord(new RevisionRecord(records.key(), records.value()));
                             if (history.hasAdvanced()) onResumed();
                             records.advance();
                             return true;

@@ -2,8 +2,11 @@ package io.actd.extensions.standby;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -106,5 +109,14 @@ final class ResponseDecoder {
 
     private static void require(boolean isWellFormed) throws IOException {
         if (!isWellFormed) throw new IOException("the source has sent a malformed response");
+    }
+
+    /** @throws UncheckedIOException if the bytes of a part are not such a message */
+    static <M> M parse(Parser<M> parser, ByteString bytes) {
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

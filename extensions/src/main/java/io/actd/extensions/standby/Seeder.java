@@ -2,22 +2,20 @@ package io.actd.extensions.standby;
 
 import com.google.protobuf.ByteString;
 import io.actd.extensions.api.TerminalText;
-import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.environment.ProgressReporter;
-import io.actd.persistence.mvcc.revision.KeyValueDecoder;
-import io.actd.persistence.mvcc.revision.RevisionKeys;
-import io.actd.persistence.mvcc.revision.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionRecord;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.protocol.lease.Lease;
+import io.actd.statemachine.snapshot.TemporarySnapshot;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +61,7 @@ final class Seeder {
     private record Origin(SourceMember member, long clusterId) {}
 
     private CompletionStage<Void> copy(Origin origin) {
-        member.checks.requireRoom(member.api.state(), member.opened.config().maxRequestBytes());
+        member.checks.requireRoom(member.api.state(), member.opened.maxRequestBytes());
         log.info("copying a snapshot of {}", origin.member().url(), TerminalText.SHOWN);
         return SourceSnapshot.using(attempt, origin.member(), this::report, snapshot -> proposer.commit(
                         snapshot.users())
@@ -79,7 +77,7 @@ final class Seeder {
                 StandbyUpdate.newBuilder().setState(StandbyState.newBuilder().setProgress(line)));
     }
 
-    private CompletionStage<Void> copyLeases(SourceSnapshot.Records records) {
+    private CompletionStage<Void> copyLeases(TemporarySnapshot.Records records) {
         return attempt.repeat(() -> {
             member.checks.requireRoom(member.api.state(), 0);
             var leases = StandbyUpdate.Leases.newBuilder();
@@ -96,7 +94,7 @@ final class Seeder {
         var records = snapshot.records(Bucket.KEY);
         var progress = snapshot.startLoading();
         boolean missesDeletes = copied > 1 && compacted > copied;
-        return readUpTo(copied, records, progress, (key, value) -> {})
+        return readUpTo(copied, records, progress, record -> {})
                 .thenCompose(done -> !missesDeletes
                         ? Stages.done()
                         : readUpTo(copied + 1, records, progress, this::addToNextRevision)
@@ -113,51 +111,60 @@ final class Seeder {
 
     private CompletionStage<Void> readUpTo(
             long revision,
-            SourceSnapshot.Records records,
+            TemporarySnapshot.Records records,
             ProgressReporter progress,
-            BiConsumer<byte[], byte[]> action) {
+            Consumer<RevisionRecord> action) {
         return proposer.produce(() -> {
-            if (!records.hasRecord() || RevisionKeys.main(records.key()) > revision) return false;
-            progress.add((long) records.key().length + records.value().length);
-            action.accept(records.key(), records.value());
+            if (!records.hasRecord()) return false;
+            var record = new RevisionRecord(records.key(), records.value());
+            if (record.revision() > revision) return false;
+            progress.add((long) record.key().length + record.value().length);
+            action.accept(record);
             records.advance();
             return true;
         });
     }
 
-    private void addToNextRevision(byte[] key, byte[] value) {
-        proposer.add(key, value);
-        nextSub = RevisionKeys.sub(key) + 1;
-        if (!RevisionKeys.isTombstone(key)) putAgain.add(ByteString.copyFrom(RevisionRecords.userKey(value)));
+    private void addToNextRevision(RevisionRecord record) {
+        proposer.add(record);
+        nextSub = record.sub() + 1;
+        if (!record.isTombstone()) {
+            putAgain.add(ByteString.copyFrom(record.keyValue().getKey().toByteArray()));
+        }
     }
 
     /**
      * Deletes the keys whose current record the snapshot lacks. The source has compacted since the earlier attempt, and
      * with a deleted key it has removed the tombstone. The same compaction later removes these deletes here.
      */
-    private CompletionStage<Void> addMissedDeletes(SourceSnapshot.Records theirs) {
-        var records = member.store().backend().scan(Bucket.KEY, new byte[0], RevisionKeys.start(copied + 1));
+    private CompletionStage<Void> addMissedDeletes(TemporarySnapshot.Records theirs) {
+        var records = member.store().backend().scan(Bucket.KEY, new byte[0], RevisionRecord.keyOf(copied + 1, 0));
         return attempt.using(
                 records,
                 own -> proposer.produce(() -> {
                     if (!own.next()) return false;
-                    addDeleteIfMissed(own, theirs);
+                    if (!advanceTo(own.key(), theirs)) addDeleteIfCurrent(new RevisionRecord(own.key(), own.value()));
                     return true;
                 }));
     }
 
-    private void addDeleteIfMissed(Backend.Cursor own, SourceSnapshot.Records theirs) {
-        while (theirs.hasRecord() && Arrays.compareUnsigned(theirs.key(), own.key()) < 0) theirs.advance();
-        if (theirs.hasRecord() && Arrays.equals(theirs.key(), own.key())) return;
-        var key = KeyValueDecoder.parse(own.value()).getKey();
+    /** Skips the records before a key, and returns whether the snapshot has that one. */
+    private static boolean advanceTo(byte[] recordKey, TemporarySnapshot.Records theirs) {
+        while (theirs.hasRecord() && Arrays.compareUnsigned(theirs.key(), recordKey) < 0) theirs.advance();
+        return theirs.hasRecord() && Arrays.equals(theirs.key(), recordKey);
+    }
+
+    private void addDeleteIfCurrent(RevisionRecord own) {
+        var key = own.keyValue().getKey();
         if (!isCurrent(key, own.key()) || putAgain.contains(key)) return;
-        proposer.add(RevisionKeys.tombstone(copied + 1, nextSub++), KeyValueDecoder.tombstone(key.toByteArray()));
+        proposer.add(RevisionRecord.tombstone(copied + 1, nextSub++, key));
     }
 
     private boolean isCurrent(ByteString key, byte[] recordKey) {
         var history = member.store().index().historyOf(key);
         return history != null
                 && history.isLive()
-                && Arrays.equals(recordKey, RevisionKeys.put(history.lastChange(), history.sub(history.size() - 1)));
+                && Arrays.equals(
+                        recordKey, RevisionRecord.keyOf(history.lastChange(), history.sub(history.size() - 1)));
     }
 }

@@ -1,7 +1,6 @@
 package io.actd.extensions.standby;
 
-import io.actd.actors.member.MemberConfig;
-import io.actd.persistence.environment.DiskSpace;
+import io.actd.extensions.api.OpenedMember;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.ByteSizes;
@@ -17,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * Checks that this member may read the source, and has room for it. The methods throw
  * {@link StandbyException.TooLarge}.
  */
-record SourceChecks(MemberConfig config, Environment environment) {
+record SourceChecks(OpenedMember member, Environment environment) {
     /** The least heap that a key takes in the index. */
     private static final int KEY_BYTES = 25;
 
@@ -32,10 +31,10 @@ record SourceChecks(MemberConfig config, Environment environment) {
                 .thenCompose(status -> {
                     long bytes = status.getDbSizeInUse();
                     rejectIf(
-                            config.quotaBytes() > 0 && bytes > config.quotaBytes(),
+                            member.quotaBytes() > 0 && bytes > member.quotaBytes(),
                             "the source has " + ByteSizes.text(bytes)
                                     + " of data, but --quota-backend-bytes allows only "
-                                    + ByteSizes.text(config.quotaBytes()));
+                                    + ByteSizes.text(member.quotaBytes()));
                     requireDiskSpace(status.getDbSize() + Math.max(0, bytes - copiedBytes));
                     return from.keyCount(0);
                 })
@@ -52,16 +51,15 @@ record SourceChecks(MemberConfig config, Environment environment) {
         long missing = missingDiskBytes(bytes);
         rejectIf(
                 missing > 0,
-                "a copy of the source needs " + ByteSizes.text(missing) + " more free space in " + config.dataDir());
+                "a copy of the source needs " + ByteSizes.text(missing) + " more free space in " + member.dataDir());
     }
 
     private long missingDiskBytes(long bytes) {
-        return DiskSpace.of(environment.disk(), config.dataDir(), config.diskReserveBytes())
-                .missingFor(bytes);
+        return member.missingDiskBytes(environment, bytes);
     }
 
     void requireEntrySize(String what, long bytes) {
-        if (bytes - RECORD_OVERHEAD_BYTES <= config.maxRequestBytes()) return;
+        if (bytes - RECORD_OVERHEAD_BYTES <= member.maxRequestBytes()) return;
         throw new StandbyException.TooLarge(
                 "the source has " + what + " of " + bytes + " bytes: raise --max-request-bytes on the standby");
     }

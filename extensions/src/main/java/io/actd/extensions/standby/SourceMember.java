@@ -6,7 +6,6 @@ import com.google.protobuf.Message;
 import io.actd.extensions.standby.source.Sender;
 import io.actd.extensions.standby.source.SourceException;
 import io.actd.extensions.standby.source.SourceTransport;
-import io.actd.persistence.mvcc.revision.RevisionJumps;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthStatusRequest;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -250,23 +250,24 @@ record SourceMember(SourceTransport transport, URI url, SourceLogin login, Execu
      * searches with reads, because a hash or a watch of old revisions would make the source read its whole history.
      *
      * @param current the last revision to search. A later compaction gives {@code known}
-     * @param jumps those up to {@code current}, whose lost revisions would look compacted
+     * @param readable maps a revision that a jump has lost, and that would look compacted, to the end of the jump
      */
-    CompletionStage<Long> compactedRevision(long known, long current, RevisionJumps jumps) {
+    CompletionStage<Long> compactedRevision(long known, long current, LongUnaryOperator readable) {
         long low = Math.max(1, known);
         return isCompacted(low)
-                .thenCompose(hasMoved -> hasMoved ? search(low, current, known, jumps) : Stages.of(known));
+                .thenCompose(hasMoved -> hasMoved ? search(low, current, known, readable) : Stages.of(known));
     }
 
-    private CompletionStage<Long> search(long low, long high, long known, RevisionJumps jumps) {
+    private CompletionStage<Long> search(long low, long high, long known, LongUnaryOperator readable) {
         // Another compaction during the search may have moved the boundary.
         if (high - low <= 1) {
-            long found = jumps.ceiling(high);
+            long found = readable.applyAsLong(high);
             return isCompacted(found).thenApply(hasMoved -> hasMoved ? known : found);
         }
         long middle = low + (high - low) / 2;
-        return isCompacted(jumps.ceiling(middle))
-                .thenCompose(isGone -> isGone ? search(middle, high, known, jumps) : search(low, middle, known, jumps));
+        return isCompacted(readable.applyAsLong(middle))
+                .thenCompose(isGone ->
+                        isGone ? search(middle, high, known, readable) : search(low, middle, known, readable));
     }
 
     /** Returns whether this member no longer has a revision. The read is serializable. */

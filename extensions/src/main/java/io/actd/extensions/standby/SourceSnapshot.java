@@ -6,27 +6,21 @@ import com.google.protobuf.ByteString;
 import io.actd.extensions.standby.source.Sender;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
-import io.actd.persistence.bbolt.BoltFile;
-import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.ProgressReporter;
-import io.actd.persistence.environment.UncheckedIo;
-import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.SnapshotRequest;
 import io.actd.protocol.api.SnapshotResponse;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
+import io.actd.statemachine.snapshot.TemporarySnapshot;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,22 +31,19 @@ final class SourceSnapshot implements Closeable {
 
     private final LocalMember member;
     private final Consumer<String> progress;
-    private final Path path;
-    private final Disk.DiskFile file;
+    private final TemporarySnapshot file;
     private final Hasher sha256 = Hashing.sha256().newHasher();
     private @Nullable ProgressReporter download;
-    private long sizeBytes;
 
     /** The last chunk of a snapshot is the checksum of all earlier ones. */
     private ByteString lastChunk = ByteString.EMPTY;
 
-    private SourceSnapshot(LocalMember member, Consumer<String> progress) throws IOException {
+    private SourceSnapshot(LocalMember member, Consumer<String> progress) {
         this.member = member;
         this.progress = progress;
-        var directory = StoreReset.workDirectory(member.opened.config());
-        member.environment.disk().createDirectories(directory);
-        this.path = directory.resolve(Long.toHexString(member.api.nextRequestId()) + ".db");
-        this.file = member.environment.disk().open(path);
+        var directory = StandbyReset.workDirectory(member.opened.dataDir());
+        this.file = new TemporarySnapshot(
+                member.environment, directory, Long.toHexString(member.api.nextRequestId()) + ".db");
     }
 
     /**
@@ -66,10 +57,10 @@ final class SourceSnapshot implements Closeable {
             Consumer<String> progress,
             Function<SourceSnapshot, CompletionStage<T>> body) {
         return from.standby()
-                .thenCompose(sender -> attempt.using(
-                        UncheckedIo.get(() -> new SourceSnapshot(attempt.member, progress)),
-                        snapshot ->
-                                snapshot.download(attempt, from, sender).thenCompose(done -> body.apply(snapshot))));
+                .thenCompose(sender ->
+                        attempt.using(new SourceSnapshot(attempt.member, progress), snapshot -> snapshot.download(
+                                        attempt, from, sender)
+                                .thenCompose(done -> body.apply(snapshot))));
     }
 
     private CompletionStage<Void> download(Attempt attempt, SourceMember from, Sender sender) {
@@ -79,7 +70,7 @@ final class SourceSnapshot implements Closeable {
             reader.send(SnapshotRequest.getDefaultInstance(), true);
             var received = attempt.repeat(() -> {
                         while (reader.next() instanceof ResponseDecoder.End(var response)) {
-                            UncheckedIo.run(() -> append(SnapshotResponse.parseFrom(response)));
+                            append(ResponseDecoder.parse(SnapshotResponse.parser(), response));
                         }
                         return reader.fill();
                     })
@@ -96,7 +87,7 @@ final class SourceSnapshot implements Closeable {
         });
     }
 
-    private void append(SnapshotResponse chunk) throws IOException {
+    private void append(SnapshotResponse chunk) {
         var bytes = chunk.getBlob();
         if (download == null) {
             long total = chunk.getRemainingBytes() + bytes.size();
@@ -105,8 +96,7 @@ final class SourceSnapshot implements Closeable {
         }
         sha256.putBytes(lastChunk.asReadOnlyByteBuffer());
         lastChunk = bytes;
-        file.write(bytes.asReadOnlyByteBuffer(), sizeBytes);
-        sizeBytes += bytes.size();
+        file.append(bytes);
         download.add(bytes.size());
     }
 
@@ -117,91 +107,40 @@ final class SourceSnapshot implements Closeable {
 
     /** Returns a reporter for the bytes of the records that have been read. */
     ProgressReporter startLoading() {
-        return reporter("loading the snapshot of the source", sizeBytes);
-    }
-
-    private BoltFile open() throws IOException {
-        return BoltFile.of(new BoltFile.Input() {
-            @Override
-            public long size() {
-                return sizeBytes;
-            }
-
-            @Override
-            public int read(ByteBuffer into, long position) throws IOException {
-                return file.read(into, position);
-            }
-        });
+        return reporter("loading the snapshot of the source", file.sizeBytes());
     }
 
     /** Returns the records of a bucket in order. Several cursors may be in use at a time. */
-    Records records(Bucket bucket) {
-        return UncheckedIo.get(() -> new Records(open().cursor(RecordCodec.text(bucket.etcdName()))));
-    }
-
-    /** A cursor that is at its first record from the beginning. */
-    static final class Records {
-        private final BoltFile.Cursor cursor;
-        private boolean hasRecord;
-
-        private Records(BoltFile.Cursor cursor) {
-            this.cursor = cursor;
-            advance();
-        }
-
-        boolean hasRecord() {
-            return hasRecord;
-        }
-
-        byte[] key() {
-            return cursor.key();
-        }
-
-        byte[] value() {
-            return cursor.value();
-        }
-
-        void advance() {
-            hasRecord = UncheckedIo.get(cursor::next);
-        }
-    }
-
-    private void read(Bucket bucket, BoltFile.RecordConsumer records) {
-        UncheckedIo.run(() -> open().read(RecordCodec.text(bucket.etcdName()), records));
+    TemporarySnapshot.Records records(Bucket bucket) {
+        return file.records(bucket);
     }
 
     /** Returns the compacted revision, or -1 if there is none. */
     long compactedRevision() {
-        var latest = new LongAccumulator(Math::max, -1);
-        read(Bucket.META, (key, value) -> latest.accumulate(RevisionRecords.compactedRevision(key, value)));
-        return latest.get();
+        return file.compactedRevision();
     }
 
     /** Returns the update that copies the users and roles (spec FM-71). */
     StandbyUpdate.Builder users() {
         var users = StandbyUpdate.Users.newBuilder().setRevision(1);
-        read(Bucket.AUTH, (key, value) -> {
+        file.read(Bucket.AUTH, (key, value) -> {
             var name = RecordCodec.text(key);
             if (name.equals("authEnabled")) users.setEnabled(Arrays.equals(value, new byte[] {1}));
             if (name.equals("authRevision")) users.setRevision(RecordCodec.uint64(value));
         });
         var bytes = new AtomicLong();
         for (var bucket : List.of(Bucket.AUTH_USERS, Bucket.AUTH_ROLES)) {
-            read(bucket, (key, value) -> bytes.addAndGet(value.length));
+            file.read(bucket, (key, value) -> bytes.addAndGet(value.length));
         }
         member.checks.requireEntrySize("users and roles", bytes.get());
-        read(Bucket.AUTH_USERS, (key, value) -> users.addUsers(User.parseFrom(value)));
-        read(Bucket.AUTH_ROLES, (key, value) -> users.addRoles(Role.parseFrom(value)));
+        file.read(Bucket.AUTH_USERS, (key, value) -> users.addUsers(User.parseFrom(value)));
+        file.read(Bucket.AUTH_ROLES, (key, value) -> users.addRoles(Role.parseFrom(value)));
         member.checks.requireRoom(users.build());
         return StandbyUpdate.newBuilder().setUsers(users);
     }
 
     @Override
     public void close() throws IOException {
-        try {
-            file.close();
-        } finally {
-            member.environment.disk().delete(path);
-        }
+        file.close();
     }
 }

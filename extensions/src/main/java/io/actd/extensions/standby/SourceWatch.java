@@ -2,7 +2,6 @@ package io.actd.extensions.standby;
 
 import io.actd.extensions.standby.source.Sender;
 import io.actd.extensions.standby.source.SourceTransport;
-import io.actd.persistence.environment.UncheckedIo;
 import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -86,11 +85,11 @@ final class SourceWatch implements AutoCloseable {
     }
 
     static Event parse(ResponseDecoder.Element event) {
-        return UncheckedIo.get(() -> Event.parseFrom(event.bytes()));
+        return ResponseDecoder.parse(Event.parser(), event.bytes());
     }
 
     static WatchResponse parse(ResponseDecoder.End response) {
-        return UncheckedIo.get(() -> WatchResponse.parseFrom(response.otherFields()));
+        return ResponseDecoder.parse(WatchResponse.parser(), response.otherFields());
     }
 
     static void requireActive(WatchResponse response) {

@@ -73,7 +73,7 @@ final class Standby {
 
     private final ActorContext<Command> context;
     private final LocalMember member;
-    private final StoreReset reset;
+    private final StandbyReset reset;
     private final Map<ActorRef<StandbyTask.Command>, String> tasks = new LinkedHashMap<>();
     private final TaskFailures failures = new TaskFailures();
 
@@ -88,7 +88,7 @@ final class Standby {
     private @Nullable Change change;
     private @Nullable ActorRef<StandbyTask.Command> changeTask;
 
-    static Behavior<Command> create(LocalMember member, StoreReset reset) {
+    static Behavior<Command> create(LocalMember member, StandbyReset reset) {
         Behavior<Command> standby = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(new Check(), CHECK_INTERVAL);
             return new Standby(context, member, reset).onCheck();
@@ -96,7 +96,7 @@ final class Standby {
         return Supervision.restartSlowly(standby, member.environment.failpoints());
     }
 
-    private Standby(ActorContext<Command> context, LocalMember member, StoreReset reset) {
+    private Standby(ActorContext<Command> context, LocalMember member, StandbyReset reset) {
         this.context = context;
         this.member = member;
         this.reset = reset;

@@ -2,9 +2,14 @@ package io.actd.extensions.standby;
 
 import com.google.protobuf.Message;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
 import io.actd.protocol.PutMetadata;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AuthStatusRequest;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.requests.CallContext;
@@ -13,9 +18,7 @@ import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
-import io.actd.requests.auth.Authenticate;
-import io.actd.requests.cluster.StatusReport;
-import io.actd.requests.maintenance.PhysicalCompact;
+import io.actd.requests.service.RpcMethods;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Operation.Idempotence;
@@ -131,14 +134,14 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
             FencedSource.requireUnfenced(call);
             return null;
         }
-        if (call.operation() instanceof Authenticate login && !call.isNested()) {
-            return new ForwardedLogin(member.get(), call, login.request()).run();
+        if (call.operation().request() instanceof AuthenticateRequest login && !call.isNested()) {
+            return new ForwardedLogin(member.get(), call, login).run();
         }
-        if (call.operation() instanceof StatusReport status
-                && status.asksForRequestIds()
+        if (call.operation().request() instanceof StatusRequest status
+                && call.policy().feature() == Feature.EXTENSIONS
                 && settings.forwardsWrites()) {
-            // The source would ignore the IDs, so the client must not count on them.
-            return call.execute(new StatusReport(status.request(), false), StatusResponse.class)
+            // The client asks whether request IDs work. The source would ignore them, so it must not count on them.
+            return call.execute(RpcMethods.operationOf(MaintenanceGrpc.getStatusMethod(), status), StatusResponse.class)
                     .thenApply(Optional::of);
         }
         if (isAlwaysServed(call) || isMaintenance(call)) return null;
@@ -157,8 +160,9 @@ record StandbyAdmission(StandbySettings settings, Supplier<LocalMember> member) 
     }
 
     private static boolean consistsOfCommands(CallContext call) {
-        return call.operation() instanceof PhysicalCompact
-                || (call.policy().kind() == Kind.LOCK && !(call.operation() instanceof Command));
+        return (call.operation().request() instanceof CompactionRequest
+                        || call.policy().kind() == Kind.LOCK)
+                && !(call.operation() instanceof Command);
     }
 
     private static void requireForwardable(CallContext call) {

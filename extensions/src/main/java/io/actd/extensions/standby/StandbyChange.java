@@ -7,7 +7,7 @@ import io.actd.protocol.extension.StandbyChangeResponse;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.RootOperation;
+import io.actd.statemachine.operation.Operation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Has the {@link Standby} run an {@link OperatorCommand}, which goes on if its client disconnects. */
 record StandbyChange(StandbyChangeRequest request, Supplier<ActorRef<Standby.Command>> standby)
-        implements Procedure, RootOperation {
+        implements Procedure, Operation.ForRoot {
     @Override
     public Policy policy() {
         return Policy.write(Priority.ADMIN, Kind.TAKEOVER, Feature.STANDBY, BlockedBy.NONE, Idempotence.NONE)

@@ -2,8 +2,7 @@ package io.actd.extensions.standby;
 
 import com.google.common.base.Ascii;
 import io.actd.extensions.standby.source.SourceException;
-import io.actd.persistence.backend.BackendClosedException;
-import io.actd.persistence.mvcc.read.ReadCompactedException;
+import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.StandbyStatus.SourceFailure;
@@ -57,8 +56,7 @@ class StandbyException extends RuntimeException {
                 || failure instanceof RequestException
                 || failure instanceof RpcException
                 || failure instanceof UncheckedIOException
-                || failure instanceof BackendClosedException
-                || failure instanceof ReadCompactedException;
+                || MvccStore.isInvalidatedRead(failure);
     }
 
     /** Returns the message of any failure, in a length that suits the replicated state. */

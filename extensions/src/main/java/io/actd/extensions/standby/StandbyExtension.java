@@ -8,19 +8,17 @@ import io.actd.extensions.api.OpenedMember;
 import io.actd.extensions.standby.source.GrpcTransport;
 import io.actd.extensions.standby.source.SourceTransport;
 import io.actd.grpc.metrics.MetricRegistry;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.engine.StorageEngine;
-import io.actd.persistence.backend.split.BackendFactory;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.protocol.extension.StandbyStatus;
 import io.actd.requests.RpcMethod;
 import io.actd.statemachine.ApplyStep;
-import io.actd.statemachine.NamedBucket;
 import io.actd.statemachine.StateExtension;
-import io.actd.statemachine.Table;
+import io.actd.statemachine.StateExtension.NamedBucket;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.restore.StoreReset;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -43,23 +41,22 @@ public final class StandbyExtension implements Extension, StateExtension {
     }
 
     private final Function<Flags, SourceTransport> transports;
-    private final Function<Optional<StorageEngine>, BackendFactory> backends;
+    private final StoreReset storeReset;
 
     /** Creates the extension of a real process. */
     public StandbyExtension() {
-        this(flags -> new GrpcTransport(StandbySettings.of(flags).tls()), BackendFactory::of);
+        this(flags -> new GrpcTransport(StandbySettings.of(flags).tls()), StoreReset.DEFAULT);
     }
 
     /**
      * Creates the extension of a simulated process.
      *
      * @param transports connects a member with these flags to its source
-     * @param backends opens the stores of a member that discards its data
+     * @param storeReset resets the store of a member that discards its data
      */
-    public StandbyExtension(
-            Function<Flags, SourceTransport> transports, Function<Optional<StorageEngine>, BackendFactory> backends) {
+    public StandbyExtension(Function<Flags, SourceTransport> transports, StoreReset storeReset) {
         this.transports = transports;
-        this.backends = backends;
+        this.storeReset = storeReset;
     }
 
     @Override
@@ -76,8 +73,8 @@ public final class StandbyExtension implements Extension, StateExtension {
      * which ignores the flags that its members may still have.
      */
     @Override
-    public void restoreMembership(Backend backup, BiConsumer<byte[], byte[]> kept) {
-        var state = StandbyTable.parse(backup.get(StandbyTable.BUCKET, StandbyTable.STATE));
+    public void restoreMembership(Function<byte[], byte @Nullable []> stored, BiConsumer<byte[], byte[]> kept) {
+        var state = StandbyTable.parse(stored.apply(StandbyTable.STATE));
         if (state.getPhase() == Phase.NONE || !StandbyTable.acceptsWrites(state.getPhase())) return;
         kept.accept(
                 StandbyTable.STATE,
@@ -138,7 +135,8 @@ public final class StandbyExtension implements Extension, StateExtension {
                 ? member.get().status()
                 : Optional.empty();
         setup.provide(StatusSource.class, source);
-        setup.onStarting(config -> new StoreReset(config, environment, backends).runIfRequested());
+        setup.onStarting(
+                (dataDir, walDir) -> new StandbyReset(dataDir, environment).runIfRequested(storeReset, walDir));
         if (!settings.isEnabled()) return;
 
         setup.onOpened(started -> {
@@ -157,7 +155,7 @@ public final class StandbyExtension implements Extension, StateExtension {
         var transport = transports.apply(setup.flags());
         opened.system().classicSystem().registerOnTermination((Runnable) transport::close);
         var member = new LocalMember(opened, settings, setup.environment(), transport);
-        var reset = new StoreReset(opened.config(), setup.environment(), backends);
+        var reset = new StandbyReset(opened.dataDir(), setup.environment());
         var actor = opened.system().systemActorOf(Standby.create(member, reset), "standby", Props.empty());
         opened.api().watch(actor);
         return new Running(member, actor);
@@ -170,7 +168,7 @@ public final class StandbyExtension implements Extension, StateExtension {
     private static void requireUnusedOrStandby(OpenedMember member) throws IOException {
         if (Update.isUnused(member.api().state().current()) || phase(member) != Phase.NONE) return;
         throw new IOException(
-                "the data directory \"" + member.config().dataDir()
+                "the data directory \"" + member.dataDir()
                         + "\" belongs to a cluster that is not a standby: remove --standby-of, or start a new cluster in an empty directory");
     }
 

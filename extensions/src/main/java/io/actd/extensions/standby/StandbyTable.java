@@ -9,7 +9,7 @@ import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
-import io.actd.statemachine.Table;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.State;
 import java.util.List;

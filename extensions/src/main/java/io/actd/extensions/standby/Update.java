@@ -3,11 +3,7 @@ package io.actd.extensions.standby;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.Empty;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.index.ReadRevision;
-import io.actd.persistence.mvcc.revision.KeyValueDecoder;
-import io.actd.persistence.mvcc.revision.RevisionEvents;
-import io.actd.persistence.mvcc.revision.RevisionKeys;
-import io.actd.persistence.mvcc.revision.RevisionRecords;
+import io.actd.persistence.mvcc.revision.RevisionRecord;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.RequestException;
@@ -15,23 +11,18 @@ import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
 import io.actd.statemachine.auth.AuthState;
-import io.actd.statemachine.auth.AuthTable;
 import io.actd.statemachine.cluster.ClusterTable;
-import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseTable;
-import io.actd.statemachine.operation.InternalCommand;
+import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Command.Writes;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.Writes;
-import java.util.Arrays;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies what a member has read from the source, or moves the standby to another phase. An update names the revision
  * or the epoch that it follows, so one that is repeated or late fails with {@code STANDBY_CHANGED}.
  */
-record Update(StandbyUpdate request) implements InternalCommand {
+record Update(StandbyUpdate request) implements Command.Internal {
     /** Leaves room for all later writes. */
     static final long MAX_REVISION = 1L << 61;
 
@@ -113,7 +104,7 @@ record Update(StandbyUpdate request) implements InternalCommand {
     private static Result bumpTo(MvccStore store, long revision) {
         store.skipTo(revision - 1);
         var txn = store.write();
-        txn.copy(RevisionKeys.start(revision), new byte[0]);
+        txn.copy(RevisionRecord.keyOf(revision, 0), new byte[0]);
         store.compact(txn.commit());
         return withoutEvents(store);
     }
@@ -131,7 +122,7 @@ record Update(StandbyUpdate request) implements InternalCommand {
 
     /** Returns a result that makes watchers read the new revisions from the store. */
     private static Result withoutEvents(MvccStore store) {
-        return new Result(DONE.response(), null, new RevisionEvents(store.revision(), List.of()));
+        return DONE.withOmittedEvents(store.revision());
     }
 
     /** After the seeding an entry has one revision, as those of clients do, so a backup can be restored to each. */
@@ -142,15 +133,15 @@ record Update(StandbyUpdate request) implements InternalCommand {
         require(batch.getAfterRevision() == revision && batch.getRecordsCount() > 0);
         require(batch.getAfterKey().isEmpty() || batch.getAfterKey().equals(table.lastFragmentKey()));
         var previous = batch.getAfterKey().isEmpty()
-                ? RevisionKeys.put(revision, Integer.MAX_VALUE)
+                ? RevisionRecord.keyOf(revision, Integer.MAX_VALUE)
                 : batch.getAfterKey().toByteArray();
-        for (var record : batch.getRecordsList()) {
-            var key = record.getKey().toByteArray();
-            boolean valid = isValid(key, record.getValue().toByteArray())
-                    && ReadRevision.before(previous).isBefore(ReadRevision.before(key))
+        for (var sent : batch.getRecordsList()) {
+            var record = decode(sent);
+            boolean valid = record.isValid(MAX_REVISION)
+                    && record.isAfter(previous)
                     && (seeding || continues(state, batch, record));
             EtcdError.INVALID_REQUEST.throwIf(!valid, "the source has sent a malformed record");
-            previous = key;
+            previous = record.key();
         }
         return () -> {
             if (batch.getAfterKey().isEmpty()) table.deleteFragments();
@@ -158,18 +149,15 @@ record Update(StandbyUpdate request) implements InternalCommand {
                 table.addFragment(batch);
                 return DONE;
             }
-            var events = write(state, Iterables.concat(table.fragmentRecords(), batch.getRecordsList()), seeding);
+            var result = write(state, Iterables.concat(table.fragmentRecords(), batch.getRecordsList()), seeding);
             table.deleteFragments();
-            return seeding || events == null ? withoutEvents(state.store()) : new Result(DONE.response(), null, events);
+            return seeding || result.events() == null ? withoutEvents(state.store()) : result;
         };
     }
 
     /** Returns whether a record belongs to the next revision, or is a jump and the only record of its entry. */
-    private static boolean continues(State state, StandbyUpdate.Records batch, StandbyUpdate.Record record) {
-        if (!record.getValue().isEmpty()) {
-            return RevisionKeys.main(record.getKey().toByteArray())
-                    == state.store().revision() + 1;
-        }
+    private static boolean continues(State state, StandbyUpdate.Records batch, RevisionRecord record) {
+        if (!record.isPlaceholder()) return record.revision() == state.store().revision() + 1;
         return copiesJumps(state)
                 && batch.getRecordsCount() == 1
                 && !batch.getFragment()
@@ -180,50 +168,37 @@ record Update(StandbyUpdate request) implements InternalCommand {
         return ClusterTable.of(state).allows(Feature.REVISION_JUMP);
     }
 
-    private static boolean isValid(byte[] key, byte[] value) {
-        if (!RevisionRecords.isValid(key, value) || RevisionKeys.main(key) > MAX_REVISION) return false;
-        long revision = RevisionKeys.main(key);
-        if (value.length == 0) return Arrays.equals(key, RevisionKeys.start(revision));
-        var kv = KeyValueDecoder.parse(value);
-        if (kv.getKey().isEmpty()) return false;
-        if (RevisionKeys.isTombstone(key)) {
-            return Arrays.equals(value, KeyValueDecoder.tombstone(kv.getKey().toByteArray()));
-        }
-        return kv.getModRevision() == revision
-                && kv.getCreateRevision() > 0
-                && kv.getCreateRevision() <= revision
-                && kv.getVersion() > 0
-                && kv.getVersion() < MAX_REVISION;
+    private static RevisionRecord decode(StandbyUpdate.Record sent) {
+        return new RevisionRecord(sent.getKey().toByteArray(), sent.getValue().toByteArray());
     }
 
-    /** Returns the events of the last revision, or null if that is a jump. */
-    private static @Nullable RevisionEvents write(
-            State state, Iterable<StandbyUpdate.Record> records, boolean seeding) {
+    /** Returns a result with the events of the last revision, which are null if that is a jump. */
+    private static Result write(State state, Iterable<StandbyUpdate.Record> records, boolean seeding) {
         var store = state.store();
         var leases = LeaseTable.of(state);
         var txn = store.write();
-        for (var record : records) {
-            var key = record.getKey().toByteArray();
-            if (RevisionKeys.main(key) <= store.revision()) continue; // a jump is all that its revision has
-            if (record.getValue().isEmpty() && copiesJumps(state)) {
+        for (var sent : records) {
+            var record = decode(sent);
+            if (record.revision() <= store.revision()) continue; // a jump is all that its revision has
+            if (record.isPlaceholder() && copiesJumps(state)) {
                 txn.commit();
-                store.jumpTo(RevisionKeys.main(key));
+                store.jumpTo(record.revision());
                 txn = store.write();
                 continue;
             }
-            if (RevisionKeys.main(key) > store.revision() + 1) {
+            if (record.revision() > store.revision() + 1) {
                 txn.commit();
-                store.skipTo(RevisionKeys.main(key) - 1);
+                store.skipTo(record.revision() - 1);
                 txn = store.write();
             }
-            var kv = txn.copy(key, record.getValue().toByteArray()).getKv();
+            var kv = txn.copy(record.key(), record.value()).getKv();
             // A watch reports no grants. A snapshot has all leases that still exist.
             if (!seeding && kv.getLease() != 0 && !leases.exists(kv.getLease())) {
                 LeaseState.UNKNOWN.grant(leases, kv.getLease(), UNKNOWN_TTL_SECONDS);
             }
             leases.attach(kv.getKey(), kv.getLease());
         }
-        return txn.commitWithEvents();
+        return new Result(DONE.response(), null, txn.commitWithEvents());
     }
 
     private Effect copyLeases(LeaseTable leases, boolean promoted) {
@@ -231,7 +206,7 @@ record Update(StandbyUpdate request) implements InternalCommand {
             request.getLeases().getAliveMap().forEach((id, ttlSeconds) -> {
                 // After the takeover, a client may have revoked the lease here, or have granted its ID again.
                 if (promoted ? LeaseState.isCopied(leases.find(id)) : id != 0) {
-                    LeaseState.HELD.grant(leases, id, Math.clamp(ttlSeconds, 1, LeaseGrant.MAX_TTL_SECONDS));
+                    LeaseState.HELD.grant(leases, id, Math.clamp(ttlSeconds, 1, LeaseTable.MAX_TTL_SECONDS));
                 }
             });
             for (long id : request.getLeases().getEndedList()) {
@@ -251,8 +226,7 @@ record Update(StandbyUpdate request) implements InternalCommand {
 
     private Result copyUsers(State state) {
         var users = request.getUsers();
-        state.table(AuthTable.class)
-                .replace(users.getEnabled(), users.getRevision(), users.getUsersList(), users.getRolesList());
+        AuthState.replace(state, users.getEnabled(), users.getRevision(), users.getUsersList(), users.getRolesList());
         return DONE;
     }
 }

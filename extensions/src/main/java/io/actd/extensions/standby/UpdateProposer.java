@@ -1,8 +1,7 @@
 package io.actd.extensions.standby;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.actors.api.LogMemory;
-import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.persistence.mvcc.revision.RevisionRecord;
 import io.actd.protocol.api.StandbyUpdate;
 import io.actd.protocol.extension.StandbyState;
 import io.actd.protocol.extension.StandbyState.Phase;
@@ -49,8 +48,7 @@ final class UpdateProposer {
         this.barrier = new UserBarrier(attempt);
         this.term = term;
         this.state = member.state();
-        this.maxInFlightBytes = Math.min(
-                MAX_IN_FLIGHT_BYTES, member.api.memory().of(LogMemory.PROPOSALS).limitBytes() / 2);
+        this.maxInFlightBytes = Math.min(MAX_IN_FLIGHT_BYTES, member.api.proposalLimitBytes() / 2);
         this.lastRevision = member.revision();
         batch.setAfterRevision(lastRevision);
     }
@@ -61,9 +59,11 @@ final class UpdateProposer {
     }
 
     /** Adds the next record of the source's bucket {@code key}. The caller must heed {@link #hasRoom}. */
-    void add(byte[] key, byte[] value) {
+    void add(RevisionRecord record) {
+        var key = record.key();
+        var value = record.value();
         member.checks.requireEntrySize("a key-value", value.length);
-        long revision = RevisionKeys.main(key);
+        long revision = record.revision();
         boolean isFull = batchBytes > 0 && batchBytes + value.length > BATCH_BYTES;
         boolean isFragmented = !batch.getAfterKey().isEmpty();
         if (revision == lastRevision) {
@@ -86,8 +86,7 @@ final class UpdateProposer {
     private void sendRecords(boolean fragment) {
         var records = batch.setFragment(fragment).build();
         // As for clients, deletes are accepted when the store is full, because they lead out of that state.
-        if (!records.getRecordsList().stream()
-                .allMatch(record -> record.getKey().size() == RevisionKeys.TOMBSTONE_LENGTH)) {
+        if (!records.getRecordsList().stream().allMatch(record -> RevisionRecord.isTombstoneKey(record.getKey()))) {
             member.checks.requireRoom(member.api.state(), batchBytes);
         }
         send(StandbyUpdate.newBuilder().setRecords(records));

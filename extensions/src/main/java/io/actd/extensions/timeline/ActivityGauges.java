@@ -1,7 +1,7 @@
 package io.actd.extensions.timeline;
 
 import io.actd.grpc.metrics.MetricRegistry;
-import io.actd.grpc.metrics.Viewer;
+import io.actd.grpc.metrics.MetricRegistry.Viewer;
 import io.actd.protocol.extension.ClientLoad;
 import java.util.List;
 import java.util.function.ToDoubleBiFunction;

@@ -8,8 +8,8 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.extension.SlowRequest;
 import io.actd.requests.CallContext;
+import io.actd.requests.CallContext.Phase;
 import io.actd.requests.CallListener;
-import io.actd.requests.CallTimes.Phase;
 import io.actd.requests.GrpcStatus;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcMethod;
@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a client's call in the {@link RecentActivity}: a unary call when it ends, and a stream with each message.
- * Like {@link CallTimes} it takes no lock, so a call that fails while it sends a message may be counted inexactly.
+ * Records a client's call in the {@link RecentActivity}: a unary call when it ends, and a stream with each message. It
+ * takes no lock, so a call that fails while it sends a message may be counted inexactly.
  */
 final class CallMeter implements CallListener.Observer {
     private static final int MAX_KEY_BYTES = 128;
@@ -72,10 +72,10 @@ final class CallMeter implements CallListener.Observer {
      * occupies the applier, while other commands mostly wait for disks and peers.
      */
     private void addResponse(ClientCounters counters, long bytes) {
-        var times = call.times();
-        long queueNanos = times.nanos(Phase.QUEUE);
-        long busyNanos = times.nanos(Phase.READ)
-                + (call.policy().priority() == Operation.Priority.BULK ? times.nanos(Phase.LOG) : 0);
+
+        long queueNanos = call.nanosIn(Phase.QUEUE);
+        long busyNanos = call.nanosIn(Phase.READ)
+                + (call.policy().priority() == Operation.Priority.BULK ? call.nanosIn(Phase.LOG) : 0);
         counters.addResponse(bytes, queueNanos - recordedQueueNanos, busyNanos - recordedBusyNanos);
         recordedQueueNanos = queueNanos;
         recordedBusyNanos = busyNanos;
@@ -97,9 +97,9 @@ final class CallMeter implements CallListener.Observer {
                 .setMethod(method.descriptor().getName())
                 .setKey(ByteString.copyFrom(start))
                 .setCode(status.name())
-                .setQueueSeconds(call.times().nanos(Phase.QUEUE) / 1e9)
-                .setReadIndexSeconds(call.times().nanos(Phase.READ_INDEX) / 1e9)
-                .setLogSeconds(call.times().nanos(Phase.LOG) / 1e9)
-                .setReadSeconds(call.times().nanos(Phase.READ) / 1e9);
+                .setQueueSeconds(call.nanosIn(Phase.QUEUE) / 1e9)
+                .setReadIndexSeconds(call.nanosIn(Phase.READ_INDEX) / 1e9)
+                .setLogSeconds(call.nanosIn(Phase.LOG) / 1e9)
+                .setReadSeconds(call.nanosIn(Phase.READ) / 1e9);
     }
 }

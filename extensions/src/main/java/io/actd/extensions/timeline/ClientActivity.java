@@ -8,15 +8,15 @@ import io.actd.protocol.extension.ClientActivityRequest;
 import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Reports the busiest clients and the slowest requests of a member. It waits in no queue, and needs no quorum. */
-record ClientActivity(ClientActivityRequest request, Timeline timeline) implements Procedure, UserOperation {
+record ClientActivity(ClientActivityRequest request, Timeline timeline) implements Procedure, Operation.ForUser {
     @Override
     public Policy policy() {
         return Policy.read(Priority.ADMIN, Kind.READ, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.ALL);

@@ -2,8 +2,8 @@ package io.actd.extensions.timeline;
 
 import static io.actd.extensions.timeline.EventRecorder.event;
 
-import io.actd.actors.api.RaftStatus;
-import io.actd.actors.api.TransferReason;
+import io.actd.actors.api.MemberEvent.LeaderChanged;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.protocol.extension.ClusterEvent;
 import io.actd.protocol.extension.ClusterEvent.Kind;
 import io.actd.statemachine.StateView;
@@ -20,7 +20,7 @@ final class ElectionRecorder {
     private final RecentHistory history;
 
     /** The latest status that had a leader. */
-    private RaftStatus led = RaftStatus.STARTING;
+    private LeaderChanged led = LeaderChanged.NONE;
 
     private long campaignTerm;
     private long transferTerm;
@@ -50,7 +50,7 @@ final class ElectionRecorder {
         if (isTransfer) transferTerm = term;
     }
 
-    synchronized void onStatus(RaftStatus now) {
+    synchronized void onStatus(LeaderChanged now) {
         if (now.hasLeader() && now.term() != led.term()) {
             if (now.isLeader() || now.term() == campaignTerm) recordElection(now);
             led = now;
@@ -68,7 +68,7 @@ final class ElectionRecorder {
         leaderDown &= !now.hasLeader();
     }
 
-    private void recordElection(RaftStatus now) {
+    private void recordElection(LeaderChanged now) {
         var event = event(
                         Kind.ELECTION,
                         name(now.leader()) + " became the leader of term " + now.term(),

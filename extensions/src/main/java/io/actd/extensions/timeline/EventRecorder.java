@@ -2,10 +2,7 @@ package io.actd.extensions.timeline;
 
 import com.google.common.base.Ascii;
 import io.actd.actors.api.MemberEvent;
-import io.actd.actors.api.Problem;
-import io.actd.actors.api.ReadApi;
 import io.actd.persistence.environment.MemoryBudgets;
-import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -15,12 +12,8 @@ import io.actd.protocol.extension.ClusterEvent.Kind;
 import io.actd.protocol.extension.MembershipEvent;
 import io.actd.protocol.extension.ReadLogRequest;
 import io.actd.protocol.peer.PeerProto;
-import io.actd.raft.Entry;
-import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateView;
-import io.actd.statemachine.cluster.ConfChanges;
 import io.actd.statemachine.operation.AuthInfo;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -49,10 +42,10 @@ final class EventRecorder {
      */
     private int alarms;
 
-    EventRecorder(ReadApi member) {
-        this.memory = member.memory();
-        this.state = member.state();
-        this.history = new RecentHistory(member.memberId(), state.current().clock());
+    EventRecorder(MemberEvent.Opened opened) {
+        this.memory = opened.memory();
+        this.state = opened.state();
+        this.history = new RecentHistory(opened.memberId(), state.current().clock());
         this.elections = new ElectionRecorder(state, history);
         this.alarms = activeAlarms();
     }
@@ -65,17 +58,17 @@ final class EventRecorder {
         switch (event) {
             case MemberEvent.Opened opened -> recordStart(opened.name());
             case MemberEvent.CaughtUp() -> caughtUp = true;
-            case MemberEvent.LeaderChanged(var status) -> {
+            case MemberEvent.LeaderChanged status -> {
                 leads = status.leader() == history.memberId();
                 elections.onStatus(status);
             }
             case MemberEvent.LeaderDown() -> elections.onLeaderDown();
             case MemberEvent.ElectionStarted(var term, var isTransfer) -> elections.onCampaign(term, isTransfer);
             case MemberEvent.TransferStarted(var reason) -> elections.onTransfer(reason);
-            case MemberEvent.DegradationChanged(var degradation) -> recordDegradation(degradation);
-            case MemberEvent.ConfChangeApplied(var entry, var before) -> recordConfChange(entry, before);
-            case MemberEvent.AlarmApplied(var entry) -> recordAlarm(entry);
-            case MemberEvent.Compacted(var entry) -> recordCompaction(entry);
+            case MemberEvent.DegradationChanged changed -> recordDegradation(changed.text());
+            case MemberEvent.ConfChangeApplied change -> recordConfChange(change);
+            case MemberEvent.AlarmApplied applied -> recordAlarm(applied);
+            case MemberEvent.Compacted applied -> recordCompaction(applied);
             case MemberEvent.SnapshotSent sent -> recordSent(sent.peer(), sent.delivered(), sent.corrupt());
             case MemberEvent.SnapshotInstalled(var wasCorrupt) -> recordInstall(wasCorrupt);
             case MemberEvent.RecordsRepaired(var count, var peer) ->
@@ -135,7 +128,7 @@ final class EventRecorder {
                                 .setFailure(true));
     }
 
-    private void recordDegradation(@Nullable Problem degradation) {
+    private void recordDegradation(@Nullable String degradation) {
         var name = name(state, history.memberId());
         history.addEvent(
                 degradation == null
@@ -143,22 +136,22 @@ final class EventRecorder {
                                 Kind.PROCESS,
                                 name + " was no longer degraded",
                                 "it kept up again, or the others were no better")
-                        : event(Kind.PROCESS, name + " became degraded", degradation.text())
+                        : event(Kind.PROCESS, name + " became degraded", degradation)
                                 .setFailure(true));
     }
 
-    private void recordCompaction(Entry entry) {
+    private void recordCompaction(MemberEvent.Applied entry) {
         var summary = "The history before revision " + state.store().compactedRevision() + " was discarded";
-        var cause = isInternal(CommandPayload.decode(entry.payload())) ? "automatic compaction" : REQUESTED;
+        var cause = isInternal(entry.command()) ? "automatic compaction" : REQUESTED;
         add(entry, 0, event(Kind.COMPACTION, summary, cause));
     }
 
-    private void recordAlarm(Entry entry) {
+    private void recordAlarm(MemberEvent.Applied entry) {
         int before = alarms;
         alarms = activeAlarms();
         if (alarms == before) return;
         boolean raised = alarms > before;
-        var request = CommandPayload.decode(entry.payload());
+        var request = entry.command();
         var alarm = request.getAlarm();
         var summary = "Alarm " + alarm.getAlarm() + " was " + (raised ? "raised" : "cleared") + " for "
                 + name(state, alarm.getMemberID());
@@ -195,13 +188,13 @@ final class EventRecorder {
      * Records an event for each member that a conf change has added, changed or removed. Managed membership has its own
      * events, so its conf changes are left out.
      */
-    private void recordConfChange(Entry entry, List<Member> before) {
+    private void recordConfChange(MemberEvent.ConfChangeApplied entry) {
+        var before = entry.before();
         var table = state.members();
-        if (before.equals(table.all())
-                || ConfChanges.isAutomatic(entry.payload().bytes())) {
+        if (before.equals(table.all()) || entry.isAutomatic()) {
             return;
         }
-        var cause = ConfChanges.isReplacement(entry.payload().bytes()) ? "its disk was lost" : REQUESTED;
+        var cause = entry.isReplacement() ? "its disk was lost" : REQUESTED;
         for (var old : before) {
             var now = table.find(old.getID());
             if (now == null) {
@@ -219,7 +212,7 @@ final class EventRecorder {
         }
     }
 
-    private void addChange(Entry entry, Member changed, String change, String cause) {
+    private void addChange(MemberEvent.Applied entry, Member changed, String change, String cause) {
         add(entry, changed.getID(), event(Kind.MEMBERSHIP, name(changed) + " " + change, cause));
     }
 
@@ -227,7 +220,7 @@ final class EventRecorder {
      * Adds an event whose ID derives from its entry, and so is the same on all members. An entry from before the start
      * is left out, because this member does not know when it was first applied.
      */
-    private void add(Entry entry, long subject, ClusterEvent.Builder event) {
+    private void add(MemberEvent.Applied entry, long subject, ClusterEvent.Builder event) {
         if (caughtUp || elections.hasWon(entry.term())) {
             history.addEvent(event.setId(entry.index() + "-" + Long.toHexString(subject)));
         }
@@ -303,11 +296,11 @@ final class EventRecorder {
 
     static String name(StateView applied, long id) {
         var found = applied.members().find(id);
-        return found == null ? MemberIds.hex(id) : name(found);
+        return found == null ? Long.toHexString(id) : name(found);
     }
 
     private static String name(Member named) {
-        return named.getName().isEmpty() ? MemberIds.hex(named.getID()) : shortened(named.getName());
+        return named.getName().isEmpty() ? Long.toHexString(named.getID()) : shortened(named.getName());
     }
 
     private static String shortened(String name) {

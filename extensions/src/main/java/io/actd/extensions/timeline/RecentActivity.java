@@ -6,7 +6,6 @@ import io.actd.requests.CallContext;
 import io.actd.requests.CallListener;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.scheduler.Client;
-import io.actd.requests.scheduler.Flow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,11 +47,11 @@ final class RecentActivity implements CallListener {
     }
 
     @Override
-    public void onUnserved(Flow flow, long queuedNanos, boolean rejected) {
-        var client = of(flow.client(), nanoTime());
-        client.addRequest(0);
-        client.addResponse(0, queuedNanos, 0);
-        if (rejected) client.addRejection();
+    public void onUnserved(Client client, long queuedNanos, boolean rejected) {
+        var counters = of(client, nanoTime());
+        counters.addRequest(0);
+        counters.addResponse(0, queuedNanos, 0);
+        if (rejected) counters.addRejection();
     }
 
     long nanoTime() {

@@ -2,7 +2,6 @@ package io.actd.extensions.timeline;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
-import io.actd.actors.api.PeerConnections;
 import io.actd.actors.member.MemberApi;
 import io.actd.extensions.api.OpenedMember;
 import io.actd.persistence.environment.Clock;
@@ -33,7 +32,6 @@ public final class ReportExchange {
     private final MemberApi member;
     private final RecentHistory history;
     private final Supplier<ClientActivityResponse> activity;
-    private final PeerConnections connections;
     private final Duration electionTimeout;
     private final ActorSystem<?> system;
     private final Clock clock;
@@ -44,8 +42,7 @@ public final class ReportExchange {
         this.member = opened.api();
         this.history = history;
         this.activity = activity;
-        this.connections = member.connections();
-        this.electionTimeout = opened.config().electionTimeout();
+        this.electionTimeout = opened.electionTimeout();
         this.system = opened.system();
         this.clock = member.state().current().clock();
     }
@@ -85,7 +82,7 @@ public final class ReportExchange {
      * election timeout, but for at least a second.
      */
     CompletionStage<Observation> observe(long id) {
-        if (id != member.memberId() && !connections.isConnected(id)) {
+        if (id != member.memberId() && !member.isConnected(id)) {
             return CompletableFuture.completedStage(Observation.NONE);
         }
         var result = new CompletableFuture<Observation>();
@@ -117,7 +114,7 @@ public final class ReportExchange {
             if (attempts == 1 || (first.hasResponded() && !first.isSlow(electionTimeout))) {
                 return CompletableFuture.completedFuture(first);
             }
-            if (!connections.isConnected(peer)) return CompletableFuture.completedFuture(Observation.NONE);
+            if (!member.isConnected(peer)) return CompletableFuture.completedFuture(Observation.NONE);
             return ask(peer, attempts - 1)
                     .thenApply(next ->
                             first.hasResponded() && first.roundTripMillis() < next.roundTripMillis() ? first : next);
@@ -176,7 +173,7 @@ public final class ReportExchange {
     private MemberReport ownReport(HistoryPosition after) {
         var report = history.report(after).setActivity(activity.get());
         for (var other : member.state().members().all()) {
-            if (other.getID() != member.memberId() && !connections.isConnected(other.getID())) {
+            if (other.getID() != member.memberId() && !member.isConnected(other.getID())) {
                 report.addDisconnectedPeers(other.getID());
             }
         }

@@ -1,13 +1,8 @@
 package io.actd.extensions.timeline;
 
-import com.google.common.primitives.Longs;
-import io.actd.actors.maintenance.SpaceMonitor;
-import io.actd.actors.member.MemberConfig;
 import io.actd.extensions.api.NodeStatus;
 import io.actd.extensions.api.OpenedMember;
-import io.actd.grpc.metrics.HistogramBuckets;
 import io.actd.grpc.metrics.MetricRegistry;
-import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.extension.MetricSample;
@@ -18,7 +13,6 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPoin
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,9 +42,8 @@ final class Sampler {
     private static final Set<String> UNCOUNTED =
             Set.of("Lock", "Campaign", "ClusterStatus", "Diagnose", "ClientActivity", "ReadLog");
 
-    /** @param latencies the number of requests in each bucket of {@link HistogramBuckets#B1}, and above the last */
     private record Totals(
-            long nanos, double calls, double rejections, List<Long> latencies, long fsyncs, double fsyncSeconds) {}
+            long nanos, double calls, double rejections, Latencies latencies, long fsyncs, double fsyncSeconds) {}
 
     private final Timeline timeline;
     private final OpenedMember opened;
@@ -103,17 +96,13 @@ final class Sampler {
         double rejections = metrics.read("actd_requests_rejected_total", CounterDataPointSnapshot.class)
                 .mapToDouble(CounterDataPointSnapshot::getValue)
                 .sum();
-        var latencies = new long[HistogramBuckets.B1.bounds().size() + 1];
-        for (var series : histogram("etcd_server_request_duration_seconds")) {
-            Arrays.setAll(
-                    latencies, i -> latencies[i] + series.getClassicBuckets().getCount(i));
-        }
+        var latencies = Latencies.of(histogram("etcd_server_request_duration_seconds"));
         var fsyncs = histogram("etcd_disk_wal_fsync_duration_seconds");
         return new Totals(
                 environment.clock().nanoTime(),
                 calls,
                 rejections,
-                Longs.asList(latencies),
+                latencies,
                 fsyncs.stream().mapToLong(HistogramDataPointSnapshot::getCount).sum(),
                 fsyncs.stream().mapToDouble(HistogramDataPointSnapshot::getSum).sum());
     }
@@ -126,8 +115,7 @@ final class Sampler {
         var before = previous;
         var now = totals();
         previous = now;
-        var latencies = new long[now.latencies.size()];
-        Arrays.setAll(latencies, i -> now.latencies.get(i) - before.latencies.get(i));
+        var latencies = now.latencies.minus(before.latencies);
         double seconds = Math.max(1, now.nanos - before.nanos) / 1e9;
         double watchers = metrics.read("etcd_debugging_mvcc_watcher_total", GaugeDataPointSnapshot.class)
                 .mapToDouble(GaugeDataPointSnapshot::getValue)
@@ -136,7 +124,7 @@ final class Sampler {
         return MetricSample.newBuilder()
                 .setRequestsPerSecond((now.calls - before.calls) / seconds)
                 .setRejectionsPerSecond((now.rejections - before.rejections) / seconds)
-                .setP99Seconds(HistogramBuckets.B1.quantile(0.99, latencies))
+                .setP99Seconds(latencies.quantile(0.99))
                 .setFsyncs(now.fsyncs - before.fsyncs)
                 .setFsyncSeconds(now.fsyncSeconds - before.fsyncSeconds)
                 .setWatchers((long) watchers)
@@ -145,30 +133,27 @@ final class Sampler {
 
     private Resources resources(NodeStatus node) {
         var member = opened.api();
-        var config = opened.config();
         var store = member.state().store();
         var heap = member.memory().of(MemoryBudgets.Budget.STATE);
         var resources = Resources.newBuilder()
                 .setDbSize(member.state().maintenance().dbSizeBytes())
                 .setDbSizeInUse(member.state().maintenance().dbSizeInUseBytes())
-                .setDbSizeQuota(Math.max(0, config.quotaBytes()))
+                .setDbSizeQuota(Math.max(0, opened.quotaBytes()))
                 .setStateBytes(heap.usedBytes())
                 .setStateLimitBytes(heap.limitBytes())
                 .setMaxHeapBytes(Runtime.getRuntime().maxMemory())
                 .setPendingFsyncMillis(node.pendingFsyncMillis())
                 .setOldRecords(store.space().recordCount() - store.keyCount())
                 .setDamagedRecords(store.damage().recordCount())
-                .setLostRecords(store.damage().records().stream()
-                        .filter(StoreDamage.DamagedRecord::isLost)
-                        .count())
+                .setLostRecords(store.damage().lostCount())
                 .setCompactedRevision(store.compactedRevision())
-                .setAutoCompaction(!(config.autoCompaction() instanceof MemberConfig.AutoCompaction.Off))
+                .setAutoCompaction(opened.compactsAutomatically())
                 .addAllCertificates(node.certificates())
                 .addAllKeyFileErrors(node.keyFileErrors());
         try {
             var disk = environment.disk();
-            resources.setDiskFreeBytes(Math.min(disk.usableBytes(config.dataDir()), disk.usableBytes(config.walDir())));
-            resources.setDiskReserveBytes(SpaceMonitor.fullerDisk(disk, config).reserveBytes());
+            resources.setDiskFreeBytes(Math.min(disk.usableBytes(opened.dataDir()), disk.usableBytes(opened.walDir())));
+            resources.setDiskReserveBytes(opened.diskReserveBytes(environment));
         } catch (IOException | UncheckedIOException e) {
             log.debug("cannot determine the free disk space", e);
         }

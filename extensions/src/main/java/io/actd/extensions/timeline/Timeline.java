@@ -18,7 +18,7 @@ public final class Timeline {
     }
 
     void onEvent(MemberEvent event) {
-        if (event instanceof MemberEvent.Opened opened) recorder = new EventRecorder(opened.member());
+        if (event instanceof MemberEvent.Opened opened) recorder = new EventRecorder(opened);
         Objects.requireNonNull(recorder).record(event);
     }
 

@@ -11,9 +11,9 @@ import io.actd.protocol.extension.Change;
 import io.actd.protocol.extension.ChangesRequest;
 import io.actd.protocol.extension.ChangesResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.nio.ByteBuffer;
 

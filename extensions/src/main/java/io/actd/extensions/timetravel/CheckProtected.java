@@ -8,9 +8,9 @@ import io.actd.protocol.extension.CheckProtectedRequest;
 import io.actd.protocol.extension.CheckProtectedResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.util.List;
 

@@ -7,7 +7,6 @@ import io.actd.persistence.mvcc.index.KeyHistory;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.KeySlice;
 import io.actd.persistence.mvcc.read.RangeSelection;
-import io.actd.persistence.mvcc.read.ReadCost;
 import io.actd.protocol.extension.RevisionSummary;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
@@ -296,7 +295,7 @@ final class RangeHistory {
             if (pair.earlier == pair.later) continue;
             if (!selected.test(keys.key())) continue;
             pairs.add(pair);
-            bytes += pair.bytes() + ReadCost.MIN_KEY_BYTES;
+            bytes += pair.bytes() + RangeSelection.MIN_KEY_BYTES;
             if (bytes < PAGE_BYTES) continue;
             read(pairs, earlier).forEach(action);
             pairs.clear();
@@ -320,8 +319,7 @@ final class RangeHistory {
             if (pair.earlier >= 0) selection.add(pair.history, pair.earlier);
             if (pair.later >= 0) selection.add(pair.history, pair.later);
         }
-        var next =
-                store.reader().optimisticRead(oldestRevision).fetch(selection).iterator();
+        var next = store.fetch(selection, oldestRevision).iterator();
         var differences = new ArrayList<Difference>(pairs.size());
         for (var pair : pairs) {
             differences.add(new Difference(pair.earlier < 0 ? null : next.next(), pair.later < 0 ? null : next.next()));

@@ -4,10 +4,10 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.RevisionAtRequest;
 import io.actd.protocol.extension.RevisionAtResponse;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 import java.time.Instant;
 
 /**
@@ -15,7 +15,7 @@ import java.time.Instant;
  * {@link EtcdError#TIME_COMPACTED} or {@link EtcdError#TIME_UNKNOWN} if that revision cannot be read or is not known,
  * and with {@link EtcdError#TIME_INEXACT} if there are several candidates and the request does not allow that.
  */
-public record RevisionAt(RevisionAtRequest request) implements Query, UserOperation {
+public record RevisionAt(RevisionAtRequest request) implements Query, Operation.ForUser {
     @Override
     public Policy policy() {
         return Changes.policy(request.getSerializable());

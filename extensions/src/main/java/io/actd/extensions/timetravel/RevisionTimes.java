@@ -6,7 +6,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.statemachine.Table;
+import io.actd.statemachine.StateExtension.Table;
 import io.actd.statemachine.operation.State;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -11,14 +11,12 @@ import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.protocol.mvcc.Event;
-import io.actd.statemachine.alarm.AlarmTable;
-import io.actd.statemachine.kv.Put;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Command.Writes;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.Writes;
 import java.util.LinkedHashSet;
 
 /**
@@ -84,7 +82,7 @@ public record Undo(UndoRequest request) implements Command {
     public Cost cost(State state) {
         var extent = new UndoPlan(request, state, state.store().revision()).check();
         return Cost.ofState(
-                Put.OVERHEAD_BYTES * extent.oldKeys() + extent.oldBytes(),
+                Cost.PUT_OVERHEAD_BYTES * extent.oldKeys() + extent.oldBytes(),
                 RESTORED_KEY_HEAP_BYTES * extent.oldKeys() + 2 * extent.oldKeyBytes());
     }
 
@@ -105,7 +103,7 @@ public record Undo(UndoRequest request) implements Command {
         usedLeases.forEach(caller::requireLeaseWrite);
         long puts = response.getCreated() + response.getUpdated();
         // An undo that only deletes is a way out of NOSPACE, like any other delete.
-        EtcdError.NO_SPACE.throwIf(puts > 0 && AlarmTable.of(state).any(AlarmType.NOSPACE));
+        EtcdError.NO_SPACE.throwIf(puts > 0 && state.hasAlarm(AlarmType.NOSPACE));
         return Effect.writing(new Writes.Events(plan::forEach), () -> {
             var txn = state.store().write();
             if (puts + response.getDeleted() > 0) plan.forEach(change -> write(change, txn, LeaseTable.of(state)));

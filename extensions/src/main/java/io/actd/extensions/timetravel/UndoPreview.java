@@ -7,7 +7,6 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.extension.UndoRequest;
 import io.actd.protocol.extension.UndoResponse;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
@@ -22,7 +21,7 @@ import java.util.Comparator;
  *
  * @param deadlineNanos the planning of steps stops at this {@code Clock.clientNanoTime}; 0 for never
  */
-record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, DelegatingOperation {
+record UndoPreview(UndoRequest request, long deadlineNanos) implements Query, Operation.Delegating {
     // A step stays well below the limits of an undo, so that other writes wait only briefly for it.
     static final int STEP_KEYS = 10_000;
     private static final long STEP_BYTES = 16 << 20;

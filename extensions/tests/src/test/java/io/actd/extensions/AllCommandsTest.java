@@ -15,7 +15,6 @@ import io.actd.protocol.option.Options;
 import io.actd.requests.RpcMethod;
 import io.actd.statemachine.Commands;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.InternalCommand;
 import io.actd.statemachine.operation.Operation.Idempotence;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -50,7 +49,8 @@ class AllCommandsTest {
         var command = decode(field);
         var feature = Feature.of(InternalRaftRequest.CommandCase.forNumber(field.getNumber()));
         assertTrue(
-                command instanceof InternalCommand || command.policy().feature().level() >= feature.level(),
+                command instanceof Command.Internal
+                        || command.policy().feature().level() >= feature.level(),
                 "the policy of " + field.getName() + " must name Feature." + feature);
     }
 

@@ -12,7 +12,7 @@ import io.actd.extensions.api.tool.CommandRunner;
 import io.actd.extensions.backup.tool.ContinuousBackup;
 import io.actd.node.Actd;
 import io.actd.persistence.bbolt.BoltFile;
-import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.StateExtension.NamedBucket;
 import io.actd.testkit.MemberFlags;
 import java.io.IOException;
 import java.net.URI;

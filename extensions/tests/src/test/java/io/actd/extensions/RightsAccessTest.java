@@ -40,7 +40,7 @@ import io.actd.protocol.extension.ClientActivityResponse;
 import io.actd.protocol.extension.ExtensionGrpc;
 import io.actd.protocol.extension.LogoutRequest;
 import io.actd.protocol.extension.ReadLogRequest;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -363,6 +363,18 @@ public final class RpcClient implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns a channel that is connected, for a caller that makes asynchronous calls. Blocks until it is.
+     *
+     * @param tcpTimeout after which the causes of the failure include a {@link java.net.ConnectException}
+     * @throws IOException if the first attempt fails or times out; an {@link java.io.EOFException} if the server has
+     *     closed it
+     */
+    public static ManagedChannel openChannel(URI endpoint, TlsOptions tls, Duration timeout, Duration tcpTimeout)
+            throws IOException, InterruptedException {
+        return Channels.connect(endpoint, tls, timeout.toNanos(), tcpTimeout);
+    }
+
     @Override
     public void close() {
         if (channel != null) channel.shutdownNow();

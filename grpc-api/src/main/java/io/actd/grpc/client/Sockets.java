@@ -1,5 +1,6 @@
 package io.actd.grpc.client;
 
+import io.actd.protocol.ExtensionApi;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -21,6 +22,7 @@ import java.time.Duration;
  * Opens connections to the endpoints of {@link Channels} for what grpc-java cannot do: calls over HTTP/1.1, and reading
  * a message in parts.
  */
+@ExtensionApi
 public final class Sockets {
     /** The thread of all these connections. */
     public static final EventLoop EVENT_LOOP = new MultiThreadIoEventLoopGroup(

@@ -4,7 +4,7 @@ import static io.actd.grpc.call.Exchanges.header;
 
 import io.actd.grpc.call.Metadata;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.metrics.Viewer;
+import io.actd.grpc.metrics.MetricRegistry.Viewer;
 import io.actd.requests.RequestProcessor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.actd.grpc.metrics;
 
+import io.actd.grpc.metrics.MetricRegistry.Viewer;
 import io.actd.requests.RequestMetrics;
 import org.jspecify.annotations.Nullable;
 

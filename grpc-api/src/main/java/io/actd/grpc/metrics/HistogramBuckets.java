@@ -1,6 +1,5 @@
 package io.actd.grpc.metrics;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,22 +27,5 @@ public record HistogramBuckets(List<Double> bounds) {
     public static HistogramBuckets doubling(double first, int count) {
         return new HistogramBuckets(
                 Stream.iterate(first, bound -> bound * 2).limit(count).toList());
-    }
-
-    /**
-     * Interpolates a quantile like {@code histogram_quantile} of Prometheus; 0 without observations.
-     *
-     * @param counts the observations in each bucket, and above the last
-     */
-    public double quantile(double quantile, long[] counts) {
-        double rank = quantile * Arrays.stream(counts).sum();
-        if (rank == 0) return 0;
-        double lower = 0;
-        for (int i = 0; i < bounds.size(); i++) {
-            if (rank <= counts[i]) return lower + (bounds.get(i) - lower) * rank / counts[i];
-            rank -= (double) counts[i];
-            lower = bounds.get(i);
-        }
-        return lower;
     }
 }

@@ -5,9 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.primitives.Doubles;
 import io.actd.grpc.metrics.ApiMetrics.Format;
 import io.actd.persistence.environment.UncheckedIo;
+import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.ExtensionApi;
+import io.actd.protocol.RequestException;
+import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.core.datapoints.DataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -26,6 +31,8 @@ import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -33,6 +40,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Prometheus registry of one member. Metrics without labels are exported from the start, others once they have a
@@ -173,5 +181,82 @@ public final class MetricRegistry {
         var out = new ByteArrayOutputStream(USUAL_BYTES);
         UncheckedIo.run(() -> writer.write(out, snapshots, EscapingScheme.UNDERSCORE_ESCAPING));
         return out.toByteArray();
+    }
+
+    /** A labelled metric with a bounded number of series: clients and peers choose some label values. Thread-safe. */
+    public static final class MetricFamily<D extends DataPoint> {
+        public static final int MAX_SERIES = 2000;
+        public static final int MAX_LABEL_CHARS = 512;
+
+        private final Function<String[], D> add;
+        private final Consumer<String[]> remove;
+        private final D discarded;
+        private final Map<List<String>, D> series = new ConcurrentHashMap<>();
+
+        /**
+         * Wraps a metric that has no series yet.
+         *
+         * @param add creates the series with these label values
+         * @param remove deletes it
+         * @param discarded an unregistered data point, which receives the values of series beyond the limits
+         */
+        MetricFamily(Function<String[], D> add, Consumer<String[]> remove, D discarded) {
+            this.add = add;
+            this.remove = remove;
+            this.discarded = discarded;
+        }
+
+        /** Returns the series with these label values; it is exported from the first call on. */
+        public D with(String... labelValues) {
+            var labels = List.of(labelValues);
+            var known = series.get(labels);
+            if (known != null) return known;
+            if (String.join("", labels).length() > MAX_LABEL_CHARS || series.size() >= MAX_SERIES) return discarded;
+            return series.computeIfAbsent(labels, any -> add.apply(labelValues));
+        }
+
+        /** Stops exporting the series with these label values, if there is one. */
+        public void remove(String... labelValues) {
+            series.computeIfPresent(List.of(labelValues), (labels, removed) -> {
+                remove.accept(labelValues);
+                return null;
+            });
+        }
+    }
+
+    /**
+     * Who scrapes the metrics. A label may name a client or a key only if the API would tell that name to this caller.
+     *
+     * @param permissions null for a caller who may know no name
+     */
+    public record Viewer(@Nullable Permissions permissions) {
+        /** Sees no name. */
+        public static final Viewer ANONYMOUS = new Viewer(null);
+
+        /**
+         * Returns the label value in place of a name that must not be shown, for the series at this index from 0. No
+         * key has this label, because the label of a key escapes its apostrophes.
+         */
+        public static String placeholder(int index) {
+            return "'hidden-" + (index + 1) + "'";
+        }
+
+        /** Returns whether the caller has the right to monitor or the root role, or authentication is disabled. */
+        public boolean isMonitor() {
+            try {
+                return permissions != null && permissions.has(Right.MONITOR);
+            } catch (RequestException invalidToken) {
+                return false;
+            }
+        }
+
+        /** Returns whether the caller may read all keys of the range. */
+        public boolean mayRead(KeyRange range) {
+            try {
+                return permissions != null && permissions.mayRead(range);
+            } catch (RequestException notLoggedIn) {
+                return false;
+            }
+        }
     }
 }

@@ -18,8 +18,8 @@ import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.RpcMethod;
 import io.actd.requests.StreamOperation;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -77,7 +77,7 @@ record GrpcHealthService(RequestProcessor processor, Caller caller, BooleanSuppl
 
     /** Fails on a manual learner so that clients avoid such a member. */
     private record Report(Message request, GrpcHealthService health)
-            implements Procedure, StreamOperation, SimpleOperation {
+            implements Procedure, StreamOperation, Operation.Simple {
 
         @Override
         public Policy policy() {

@@ -7,7 +7,7 @@ import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiConfig.HttpAccess;
 import io.actd.requests.AuthConfig;
 import io.actd.requests.TokenProvider;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.testkit.TestCa;
 import java.security.KeyPair;
 import java.time.Duration;

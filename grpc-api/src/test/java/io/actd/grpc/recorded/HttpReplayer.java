@@ -13,7 +13,7 @@ import io.actd.actors.api.MemberChange;
 import io.actd.grpc.Json;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.metrics.Viewer;
+import io.actd.grpc.metrics.MetricRegistry.Viewer;
 import io.actd.persistence.testkit.PausableClock;
 import java.io.UncheckedIOException;
 import java.net.Socket;

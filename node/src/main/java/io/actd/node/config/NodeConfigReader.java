@@ -22,7 +22,7 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.requests.AuthConfig;
 import io.actd.requests.RequestSettings;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

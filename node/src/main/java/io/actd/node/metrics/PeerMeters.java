@@ -1,8 +1,8 @@
 package io.actd.node.metrics;
 
 import io.actd.actors.peer.PeerMetrics;
-import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.grpc.metrics.MetricRegistry.MetricFamily;
 import io.actd.persistence.identity.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;

@@ -4,8 +4,8 @@ import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
 import io.actd.actors.api.SnapshotMetrics;
 import io.actd.grpc.metrics.HistogramBuckets;
-import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.grpc.metrics.MetricRegistry.MetricFamily;
 import io.actd.persistence.identity.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;

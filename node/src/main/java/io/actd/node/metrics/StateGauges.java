@@ -3,8 +3,8 @@ package io.actd.node.metrics;
 import static io.actd.persistence.identity.MemberIds.hex;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.grpc.metrics.MetricRegistry.MetricFamily;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.api.AlarmType;

@@ -14,7 +14,7 @@ import io.actd.persistence.identity.MemberIds;
 import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalRecovery;
-import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.StateExtension.NamedBucket;
 import io.actd.statemachine.restore.EtcdStore;
 import io.actd.statemachine.restore.StoreBuilder;
 import io.actd.statemachine.restore.WalTail;

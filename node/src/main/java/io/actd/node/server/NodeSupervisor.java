@@ -250,7 +250,7 @@ public final class NodeSupervisor {
             if (autoJoin.isEmpty()) return end(NodeExit.REMOVED, StartupException.because(removed));
             var member = Objects.requireNonNull(instance().api());
             var message = autoJoin.filter(mode -> member.serviceStatus().caughtUp())
-                    .flatMap(mode -> mode.exitMessage(member));
+                    .flatMap(mode -> mode.exitMessage(member, String.valueOf(removed.getMessage())));
             if (message.isPresent()) return end(NodeExit.REMOVED, new StartupException(message.get()));
             var peerUrls = member.state().members().all().stream().flatMap(each -> each.getPeerURLsList().stream());
             throw rejoin("the cluster has removed this member", peerUrls.toList());

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.actd.grpc.metrics.ApiMetrics.Format;
-import io.actd.grpc.metrics.Viewer;
+import io.actd.grpc.metrics.MetricRegistry.Viewer;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.metrics.NodeMetrics;
 import java.nio.charset.StandardCharsets;

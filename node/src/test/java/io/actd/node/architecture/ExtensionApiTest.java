@@ -7,9 +7,10 @@ import static io.actd.node.architecture.Repository.sources;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Sets;
 import io.actd.extensions.Extensions;
+import io.actd.raft.Membership;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -24,19 +25,19 @@ class ExtensionApiTest {
     private static final Path FEATURES = ROOT.resolve("extensions/src/main/java/io/actd/extensions");
     private static final Pattern COMMENT = Pattern.compile("(?ms)^\\s*/\\*.*?\\*/");
     private static final Pattern TYPE = Pattern.compile("\\bio\\.actd\\.(?:[a-z]\\w*\\.)+[A-Z]\\w*");
-    private static final int MAX_API_TYPES = 75;
+    private static final int MAX_API_TYPES = 68;
 
-    /** The sum of the lists in all {@code UsesInternals}. It may only shrink. */
-    private static final int INTERNALS = 89;
+    /** The module {@code raft} depends only on the JDK, so its types cannot have the annotation. */
+    private static final Set<String> API_OF_RAFT = Set.of(Membership.class.getName());
 
-    /** These features read Raft's log and state, or replace the store or the way in which members join. */
-    private static final List<String> WITH_INTERNALS = List.of("backup", "managed", "standby", "timeline");
-
-    private static final Set<String> API = sources("src/main", ".java").stream()
-            .filter(file -> read(file).contains("\n@ExtensionApi\n"))
-            .map(file ->
-                    file.toString().replaceAll(".*/src/main/java/|\\.java$", "").replace('/', '.'))
-            .collect(Collectors.toSet());
+    private static final Set<String> API = Sets.union(
+            API_OF_RAFT,
+            sources("src/main", ".java").stream()
+                    .filter(file -> read(file).contains("\n@ExtensionApi\n"))
+                    .map(file -> file.toString()
+                            .replaceAll(".*/src/main/java/|\\.java$", "")
+                            .replace('/', '.'))
+                    .collect(Collectors.toSet()));
 
     static Stream<String> features() {
         return files(FEATURES, ".java").stream()
@@ -53,11 +54,11 @@ class ExtensionApiTest {
                 .map(match -> match.group());
     }
 
-    private static Set<String> internals(List<Path> files) {
-        return files.stream()
+    /** Returns the types of the core that the files below a folder name. */
+    private static Set<String> coreTypes(String folder) {
+        return files(FEATURES.resolve(folder), ".java").stream()
                 .flatMap(ExtensionApiTest::typesIn)
-                .filter(type ->
-                        !type.matches("io\\.actd\\.(protocol|extensions|raft\\.invariant)\\..*") && !API.contains(type))
+                .filter(type -> !type.matches("io\\.actd\\.(protocol|extensions|raft\\.invariant)\\..*"))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -71,33 +72,18 @@ class ExtensionApiTest {
 
     @ParameterizedTest
     @MethodSource("features")
-    void feature_namesOnlyTheApiAndItsDeclaredInternals(String feature) {
-        var code = files(FEATURES.resolve(feature), ".java").stream()
-                .filter(file -> !file.equals(packageInfo(feature)))
-                .toList();
+    void feature_namesOnlyTheApi(String feature) {
         assertEquals(
-                internals(List.of(packageInfo(feature))),
-                internals(code),
-                feature
-                        + " may name only types with @ExtensionApi, and exactly those in its @UsesInternals. Use the API, or"
-                        + " extend it; see docs/design/internals/extensions.md");
+                Set.of(),
+                Sets.difference(coreTypes(feature), API),
+                feature + " may name only types with @ExtensionApi; see docs/design/internals/extensions.md");
     }
 
     @Test
-    void apiAndInternals_doNotGrow() {
-        assertTrue(API.size() <= MAX_API_TYPES, API.size() + " types have @ExtensionApi");
-        assertEquals(
-                WITH_INTERNALS,
-                features()
-                        .filter(feature ->
-                                !internals(List.of(packageInfo(feature))).isEmpty())
-                        .toList());
-        assertEquals(
-                INTERNALS,
-                features()
-                        .mapToInt(feature ->
-                                internals(List.of(packageInfo(feature))).size())
-                        .sum());
+    void api_isSmallAndHasOnlyWhatFeaturesName() {
+        assertTrue(API.size() <= MAX_API_TYPES, API.size() + " types are in the API");
+        var named = features().flatMap(feature -> coreTypes(feature).stream()).collect(Collectors.toSet());
+        assertEquals(Set.of(), Sets.difference(API, named), "no feature names these types");
     }
 
     @Test

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.actors.api.MemberCounter;
 import io.actd.grpc.TestServer;
 import io.actd.grpc.metrics.ApiMetrics.Format;
-import io.actd.grpc.metrics.Viewer;
+import io.actd.grpc.metrics.MetricRegistry.Viewer;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.FlagTable;

@@ -1,5 +1,6 @@
 package io.actd.persistence.backend;
 
+import io.actd.protocol.ExtensionApi;
 import java.nio.ByteBuffer;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Compresses values to LZ4 blocks, for the blob files and the continuous backup (ADR 19). A block has neither a length
  * nor a checksum, so the caller must store both. An instance is not thread-safe.
  */
+@ExtensionApi
 public final class Compressor {
     /** No block expands to more than this multiple of its length. */
     public static final int MAX_RATIO = 255;

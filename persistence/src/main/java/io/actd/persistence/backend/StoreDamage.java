@@ -91,6 +91,11 @@ public final class StoreDamage {
         return records.size();
     }
 
+    /** Returns the number of those that no member has an intact copy of. */
+    public synchronized long lostCount() {
+        return records.values().stream().filter(DamagedRecord::isLost).count();
+    }
+
     /** Returns the record with this key, or null unless it is known to be damaged. */
     public synchronized @Nullable DamagedRecord find(byte[] key) {
         return records.get(key);

@@ -1,6 +1,7 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.StoreDamage;
 import io.actd.persistence.backend.buffer.BufferedBackend;
@@ -15,10 +16,12 @@ import io.actd.persistence.mvcc.compaction.IncrementalHash;
 import io.actd.persistence.mvcc.index.IndexReader;
 import io.actd.persistence.mvcc.index.KeyIndex;
 import io.actd.persistence.mvcc.index.KeyRange;
+import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.persistence.mvcc.read.HistoryReader;
 import io.actd.persistence.mvcc.read.KeyValueReader;
 import io.actd.persistence.mvcc.read.OpenReads;
 import io.actd.persistence.mvcc.read.PagedRange;
+import io.actd.persistence.mvcc.read.RangeSelection;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.persistence.mvcc.read.ReadTxn;
 import io.actd.persistence.mvcc.read.RecordCache;
@@ -213,6 +216,26 @@ public final class MvccStore {
     /** Returns the current number of keys in a range. Reads only the index. */
     public long count(KeyRange range) {
         return readCurrent(txn -> txn.count(range));
+    }
+
+    /**
+     * Returns the selected key-values in order. Blocking I/O.
+     *
+     * @throws ReadCompactedException if a compaction has passed {@code oldestRevision}
+     */
+    public List<KeyValue> fetch(RangeSelection selection, long oldestRevision) {
+        return reader.optimisticRead(oldestRevision).fetch(selection);
+    }
+
+    /** Estimates from the index how many of the first {@code limit} keys of a range fit into a page of this size. */
+    public long countFitting(KeyRange range, long atRevision, long limit, long pageBytes) {
+        return reader.readCost(range, ReadRevision.of(atRevision), limit, pageBytes, false)
+                .keyValues();
+    }
+
+    /** Returns whether a read has failed only because a compaction has passed it, or because the store was closed. */
+    public static boolean isInvalidatedRead(Throwable failure) {
+        return failure instanceof BackendClosedException || failure instanceof ReadCompactedException;
     }
 
     private <T> T readCurrent(Function<ReadTxn, T> read) {

@@ -6,7 +6,6 @@ import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.statemachine.auth.AuthCommand;
 import io.actd.statemachine.auth.AuthState;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletionStage;
 
@@ -14,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  * Enables authentication, unless root could not log in afterwards. A root with the option {@code no_password} is meant
  * to have no password, and is accepted.
  */
-public record EnableAuth(AuthEnableRequest request) implements Procedure, DelegatingOperation {
+public record EnableAuth(AuthEnableRequest request) implements Procedure, Operation.Delegating {
     @Override
     public Policy policy() {
         return delegate().policy().with(Consistency.REPLICATED);

@@ -6,12 +6,12 @@ import io.actd.protocol.auth.Permission;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.statemachine.auth.RoleCommands;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletionStage;
 
 /** Grants a permission of an unknown type, and warns that it allows nothing (spec A-13). */
-public record GrantUnknownPermission(AuthRoleGrantPermissionRequest request) implements Procedure, DelegatingOperation {
+public record GrantUnknownPermission(AuthRoleGrantPermissionRequest request)
+        implements Procedure, Operation.Delegating {
     /** Returns the operation for a RoleGrantPermission, which is the plain command if the type is known. */
     public static Operation of(AuthRoleGrantPermissionRequest request) {
         return request.getPerm().getPermType() == Permission.Type.UNRECOGNIZED

@@ -10,7 +10,6 @@ import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.statemachine.auth.AuthState;
 import io.actd.statemachine.auth.UserCommands;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -35,7 +34,7 @@ public record HashPassword(
         String givenHash,
         Predicate<AuthState> noPassword,
         Function<String, Operation> withHash)
-        implements Procedure, DelegatingOperation {
+        implements Procedure, Operation.Delegating {
     /** bcrypt would silently truncate longer passwords. */
     static final int MAX_PASSWORD_BYTES = 72;
 

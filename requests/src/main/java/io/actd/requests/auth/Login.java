@@ -5,13 +5,13 @@ import io.actd.protocol.RequestException;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.statemachine.auth.AuthState;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 
 /** Exchanges a password for a token. Passwords are checked on their own threads, and tokens have their own budget. */
-public interface Login extends Procedure, SimpleOperation {
+public interface Login extends Procedure, Operation.Simple {
 
     /** Requires no permission, so that anybody may try, even with an expired token. */
     @Override

@@ -2,8 +2,8 @@ package io.actd.requests.cluster;
 
 import com.google.protobuf.Message;
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.actors.api.ResponseCallback;
-import io.actd.actors.api.TransferReason;
 import io.actd.persistence.identity.MemberIds;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
@@ -21,16 +21,16 @@ import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.extension.TransferLeadershipRequest;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Consistency;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.RootOperation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import java.util.concurrent.CompletionStage;
 
 /**
  * A change to the cluster, which needs root. A response with members lists them as they are afterwards (spec M-1,
  * M-12).
  */
-public interface ClusterChange extends Procedure, RootOperation {
+public interface ClusterChange extends Procedure, Operation.ForRoot {
     @Override
     default Policy policy() {
         return Policy.write(Priority.ADMIN, Kind.MAINTENANCE, Feature.ETCD, BlockedBy.NONE, Idempotence.IDEMPOTENT);

@@ -10,7 +10,7 @@ import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
-import io.actd.statemachine.operation.UserOperation;
+import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param asksForRequestIds see {@link RequestId#SUPPORTED_SUFFIX}
  */
-public record StatusReport(StatusRequest request, boolean asksForRequestIds) implements Procedure, UserOperation {
+public record StatusReport(StatusRequest request, boolean asksForRequestIds) implements Procedure, Operation.ForUser {
     @Override
     public Policy policy() {
         var feature = asksForRequestIds ? Feature.EXTENSIONS : Feature.ETCD;

@@ -9,9 +9,8 @@ import io.actd.requests.ReplyMemory;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.StreamOperation;
 import io.actd.statemachine.kv.Range;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.range.RangePages;
 import io.actd.statemachine.range.RangeScan;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +19,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** Sends a range in pages, which are read from the store as fast as the client consumes them (spec RS-1 to RS-9). */
-public record RangeStream(RangeRequest request) implements StreamOperation, DelegatingOperation {
+public record RangeStream(RangeRequest request) implements StreamOperation, Operation.Delegating {
 
     @Override
     public Policy policy() {

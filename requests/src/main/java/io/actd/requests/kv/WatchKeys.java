@@ -10,8 +10,8 @@ import io.actd.requests.StreamHandler;
 import io.actd.requests.StreamOperation;
 import io.actd.requests.StreamStage;
 import io.actd.requests.StreamTransport;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -20,7 +20,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * One request of a watch stream (spec watch.md). By itself, it opens a stream with that one request. The stream actor
  * cancels an invalid watch.
  */
-public record WatchKeys(WatchRequest request) implements StreamOperation, SimpleOperation {
+public record WatchKeys(WatchRequest request) implements StreamOperation, Operation.Simple {
     /** Returns the request that creates this watch. */
     public static WatchKeys of(WatchCreateRequest.Builder create) {
         return new WatchKeys(WatchRequest.newBuilder().setCreateRequest(create).build());

@@ -12,15 +12,15 @@ import io.actd.requests.Procedure;
 import io.actd.requests.StreamHandler;
 import io.actd.requests.StreamTransport;
 import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Operation.Consistency;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Renews a lease (spec L-10 to L-14). */
-public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure, SimpleOperation {
+public record LeaseKeepAlive(LeaseKeepAliveRequest request) implements Procedure, Operation.Simple {
     /** The permissions for more keys than this are checked on a pool. */
     private static final int MAX_INLINE_KEYS = 64;
 

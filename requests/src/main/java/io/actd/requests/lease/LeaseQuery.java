@@ -12,15 +12,15 @@ import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 import java.util.concurrent.CompletionStage;
 
 /**
  * A question to the lessor, which orders it after earlier writes and bounds its response. The permissions for keys are
  * checked on a pool, because there may be many.
  */
-public interface LeaseQuery extends Procedure, UserOperation {
+public interface LeaseQuery extends Procedure, Operation.ForUser {
     @Override
     default Policy policy() {
         return Policy.read(Priority.LEASE, Kind.LEASE, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);

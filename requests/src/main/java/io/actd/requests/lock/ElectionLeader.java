@@ -3,9 +3,9 @@ package io.actd.requests.lock;
 import io.actd.protocol.Feature;
 import io.actd.protocol.election.LeaderRequest;
 import io.actd.protocol.election.LeaderResponse;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 
 /**
@@ -13,7 +13,7 @@ import io.actd.statemachine.operation.State;
  *
  * @param required whether it fails if there is none; otherwise the response then has only a header
  */
-public record ElectionLeader(LeaderRequest request, boolean required) implements Query, SimpleOperation {
+public record ElectionLeader(LeaderRequest request, boolean required) implements Query, Operation.Simple {
 
     @Override
     public Policy policy() {

@@ -15,14 +15,13 @@ import io.actd.requests.ResponseBody;
 import io.actd.requests.RpcException;
 import io.actd.requests.StreamOperation;
 import io.actd.requests.kv.WatchKeys;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** Streams the proclamations of each successive leader (spec EL-6). */
-public record Observe(LeaderRequest request) implements StreamOperation, DelegatingOperation {
+public record Observe(LeaderRequest request) implements StreamOperation, Operation.Delegating {
 
     @Override
     public Operation delegate() {

@@ -22,11 +22,9 @@ import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.statemachine.kv.DeleteRange;
 import io.actd.statemachine.kv.Txn;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.concurrent.CompletionStage;
 
@@ -34,7 +32,7 @@ import java.util.concurrent.CompletionStage;
  * A change to the queue of a lock or an election. It consists of commands, each of which is validated and has its own
  * cost.
  */
-public interface QueueChange extends Procedure, SimpleOperation {
+public interface QueueChange extends Procedure, Operation.Simple {
 
     /**
      * Returns the policy of a request that puts a key into a queue, which is idempotent only with a lease. Without a
@@ -87,7 +85,7 @@ public interface QueueChange extends Procedure, SimpleOperation {
     }
 
     /** Any caller that knows the key and may write it can unlock it (spec LK-9). */
-    record Unlock(UnlockRequest request) implements Procedure, DelegatingOperation {
+    record Unlock(UnlockRequest request) implements Procedure, Operation.Delegating {
         @Override
         public Policy policy() {
             return deletesKey();
@@ -171,7 +169,7 @@ public interface QueueChange extends Procedure, SimpleOperation {
     }
 
     /** Deletes the leader's key (spec EL-7). */
-    record Resign(ResignRequest request) implements Procedure, DelegatingOperation {
+    record Resign(ResignRequest request) implements Procedure, Operation.Delegating {
 
         @Override
         public Policy policy() {

@@ -3,7 +3,7 @@ package io.actd.requests.lock;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.ReadRevision;
-import io.actd.persistence.mvcc.read.ReadCost;
+import io.actd.persistence.mvcc.read.RangeSelection;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -32,7 +32,7 @@ final class WaitQueues {
     /** TTL of a lease that the server grants on the caller's behalf (spec LK-2). */
     private static final long LEASE_TTL_SECONDS = 60;
 
-    private static final long SHORT_QUEUE_BYTES = 64L * ReadCost.MIN_KEY_BYTES;
+    private static final long SHORT_QUEUE_BYTES = 64L * RangeSelection.MIN_KEY_BYTES;
 
     private WaitQueues() {}
 

@@ -4,14 +4,13 @@ import com.google.protobuf.ByteString;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.statemachine.kv.Range;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.State;
 
 /** The read behind the health endpoints, of one key that need not exist (spec OP-71). */
-public record HealthRead(boolean serializable) implements Query, DelegatingOperation {
+public record HealthRead(boolean serializable) implements Query, Operation.Delegating {
 
     @Override
     public RangeRequest request() {

@@ -7,12 +7,11 @@ import io.actd.requests.Call;
 import io.actd.requests.Procedure;
 import io.actd.requests.RpcException;
 import io.actd.statemachine.kv.Compact;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
 import java.util.concurrent.CompletionStage;
 
 /** A compaction that responds only when its records are removed (spec C-3). */
-public record PhysicalCompact(CompactionRequest request) implements Procedure, DelegatingOperation {
+public record PhysicalCompact(CompactionRequest request) implements Procedure, Operation.Delegating {
     /** Returns the operation for a request, which need not be physical. */
     public static Operation of(CompactionRequest request) {
         return request.getPhysical() ? new PhysicalCompact(request) : new Compact(request);

@@ -15,10 +15,10 @@ import io.actd.requests.Call;
 import io.actd.requests.PullSource;
 import io.actd.requests.ResponseBody;
 import io.actd.requests.StreamOperation;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 import io.actd.statemachine.snapshot.BoltSnapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Streams the store as an etcd snapshot file (spec MT-13). The snapshot contains everything applied before the call. It
  * does not block writes, Raft or other reads: it reads one flushed state as bulk work.
  */
-public record SnapshotDownload(SnapshotRequest request) implements StreamOperation, UserOperation {
+public record SnapshotDownload(SnapshotRequest request) implements StreamOperation, Operation.ForUser {
     private static final Logger log = LoggerFactory.getLogger(SnapshotDownload.class);
 
     /** Chunks read per task, to limit thread handoffs. */

@@ -16,9 +16,9 @@ import io.actd.requests.Procedure;
 import io.actd.requests.RpcException;
 import io.actd.requests.Shared;
 import io.actd.statemachine.StoreMaintenance;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.Right;
-import io.actd.statemachine.operation.RootOperation;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.State;
 import java.io.UncheckedIOException;
 import java.util.Objects;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A pass over this member's whole store, which needs root or a right, and changes no replicated state. */
-public interface StoreScan extends Procedure, RootOperation {
+public interface StoreScan extends Procedure, Operation.ForRoot {
     @Override
     default Policy policy() {
         return Policy.read(Priority.ADMIN, Kind.ADMIN, Feature.ETCD, Consistency.SERIALIZABLE, ServedBy.VOTERS);

@@ -2,6 +2,7 @@ package io.actd.requests.scheduler;
 
 import com.google.common.base.Ascii;
 import com.google.common.net.InetAddresses;
+import io.actd.protocol.ExtensionApi;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the name of the user, the common name, or the {@link InetAddress}
  */
+@ExtensionApi
 public record Client(Kind kind, Object id) {
     /** The member's own health checks and DNS server. */
     public static final Client MEMBER = new Client(Kind.MEMBER, "self");

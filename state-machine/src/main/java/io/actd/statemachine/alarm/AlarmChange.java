@@ -11,16 +11,16 @@ import io.actd.protocol.api.AlarmType;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** Activates or deactivates an alarm (spec MT-3, MT-4). That needs the root role, except for the fence of a standby. */
-public record AlarmChange(AlarmRequest request) implements Command, UserOperation {
+public record AlarmChange(AlarmRequest request) implements Command, Operation.ForUser {
 
     @Override
     public Policy policy() {

@@ -3,13 +3,13 @@ package io.actd.statemachine.alarm;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmResponse;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 
 /** Lists the active alarms (spec MT-2). */
-public record AlarmList(AlarmRequest request) implements Query, UserOperation {
+public record AlarmList(AlarmRequest request) implements Query, Operation.ForUser {
 
     @Override
     public Policy policy() {

@@ -4,7 +4,6 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import io.actd.statemachine.operation.Operation;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * alarm (spec FM-70); its value marks an {@link #isAutomatic automatic} alarm. Modified by the writer thread, readable
  * from any thread.
  */
-@ExtensionApi
 public final class AlarmTable {
     /** The heap of an alarm with its metrics and its line in each Status response. */
     static final long ALARM_BYTES = 4096;

@@ -15,8 +15,8 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.Command.Effect;
+import io.actd.statemachine.operation.Command.Writes;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.Writes;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -10,7 +10,7 @@ import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import java.util.function.Supplier;
 
 /**

@@ -8,15 +8,15 @@ import io.actd.protocol.api.AuthDisableResponse;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 
 /**
  * A change to users, roles or the switch for authentication. All need root, and as in etcd, are validated only after
  * that check.
  */
-public interface AuthCommand extends Command, RootOperation {
+public interface AuthCommand extends Command, Operation.ForRoot {
     @Override
     default Policy policy() {
         return Policy.write(Priority.ADMIN, Kind.AUTH, feature(), BlockedBy.NONE, Idempotence.IDEMPOTENT);

@@ -13,15 +13,15 @@ import io.actd.protocol.api.AuthUserGetResponse;
 import io.actd.protocol.api.AuthUserListRequest;
 import io.actd.protocol.api.AuthUserListResponse;
 import io.actd.protocol.auth.Permission;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.Right;
-import io.actd.statemachine.operation.RootOperation;
 import io.actd.statemachine.operation.State;
 import java.util.List;
 
 /** A read of users or roles. Its response is bounded by the memory budget for them. */
-public interface AuthQuery extends Query, RootOperation {
+public interface AuthQuery extends Query, Operation.ForRoot {
     @Override
     default Policy policy() {
         return Policy.read(Priority.ADMIN, Kind.AUTH, Feature.ETCD, Consistency.REPLICATED, ServedBy.VOTERS);

@@ -12,7 +12,7 @@ import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
 import io.actd.statemachine.operation.AuthInfo;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.State;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -280,6 +280,11 @@ public final class AuthState {
     /** Returns the current users and roles of a state. */
     public static AuthState of(State state) {
         return state.table(AuthTable.class).current();
+    }
+
+    /** Replaces all users and roles with those of another cluster. Only for the effect of a command. */
+    public static void replace(State state, boolean enabled, long revision, List<User> users, List<Role> roles) {
+        state.table(AuthTable.class).replace(enabled, revision, users, roles);
     }
 
     User requireUser(String name) {

@@ -5,7 +5,7 @@ import io.actd.protocol.Feature;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.Role;
 import io.actd.statemachine.cluster.ClusterTable;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.State;
 import java.util.Arrays;
 import java.util.List;

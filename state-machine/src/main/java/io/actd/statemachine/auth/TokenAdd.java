@@ -5,7 +5,7 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.api.AuthenticateResponse;
 import io.actd.protocol.api.InternalAuthenticateRequest;
 import io.actd.protocol.api.InternalRaftRequest;
-import io.actd.statemachine.operation.InternalCommand;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 
@@ -14,7 +14,7 @@ import io.actd.statemachine.operation.State;
  *
  * @param authRevision at which the proposer has verified the password; 0 in etcd's logs
  */
-public record TokenAdd(InternalAuthenticateRequest request, long authRevision) implements InternalCommand {
+public record TokenAdd(InternalAuthenticateRequest request, long authRevision) implements Command.Internal {
 
     @Override
     public Effect evaluate(State state, Permissions caller) {

@@ -4,12 +4,12 @@ import com.google.protobuf.Empty;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.TokenRevokeRequest;
-import io.actd.statemachine.operation.InternalCommand;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 
 /** Tells all members to reject a simple token or a JWT. */
-public record TokenRevoke(TokenRevokeRequest request) implements InternalCommand {
+public record TokenRevoke(TokenRevokeRequest request) implements Command.Internal {
     @Override
     public Effect evaluate(State state, Permissions caller) {
         var jwt = request.getJwtId();

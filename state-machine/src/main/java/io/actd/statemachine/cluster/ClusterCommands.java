@@ -7,7 +7,6 @@ import io.actd.protocol.membership.ClusterMemberAttrSetRequest;
 import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.protocol.membership.DowngradeInfoSetRequest;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.InternalCommand;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.util.function.Consumer;
@@ -17,7 +16,7 @@ public final class ClusterCommands {
     private ClusterCommands() {}
 
     /** Stores the name and client URLs of a member (spec M-2). */
-    public record SetAttributes(ClusterMemberAttrSetRequest request) implements InternalCommand {
+    public record SetAttributes(ClusterMemberAttrSetRequest request) implements Command.Internal {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
@@ -36,7 +35,7 @@ public final class ClusterCommands {
     }
 
     /** Sets the version that all members support (spec MT-17). */
-    public record SetVersion(ClusterVersionSetRequest request) implements InternalCommand {
+    public record SetVersion(ClusterVersionSetRequest request) implements Command.Internal {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
@@ -45,7 +44,7 @@ public final class ClusterCommands {
     }
 
     /** Starts or cancels a downgrade (spec MT-16). */
-    public record SetDowngrade(DowngradeInfoSetRequest request) implements InternalCommand {
+    public record SetDowngrade(DowngradeInfoSetRequest request) implements Command.Internal {
 
         @Override
         public Effect evaluate(State state, Permissions caller) {
@@ -56,7 +55,7 @@ public final class ClusterCommands {
     }
 
     /** Returns an effect that makes the change, and responds with the list of members. */
-    public static Command.Effect change(State state, Consumer<ClusterTable> change) {
+    static Command.Effect change(State state, Consumer<ClusterTable> change) {
         return () -> {
             change.accept(ClusterTable.of(state));
             return MemberList.of(state);

@@ -338,4 +338,12 @@ public final class ClusterTable {
         var version = version();
         return feature == Feature.ETCD || (version != null && version.has(feature));
     }
+
+    /**
+     * Returns whether a member other than {@code lost} is a replacement that awaits its promotion. A second replacement
+     * would be rejected, and its proposal would only fill the log.
+     */
+    public boolean isReplacingOther(long lost) {
+        return all().stream().anyMatch(other -> other.getID() != lost && isAutoPromote(other.getID()));
+    }
 }

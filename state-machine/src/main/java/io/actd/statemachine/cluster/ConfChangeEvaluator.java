@@ -6,6 +6,7 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.invariant.Invariant;
+import io.actd.statemachine.cluster.ConfChangeRules.AutomaticChange;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.State;
 import java.util.Collections;

@@ -1,6 +1,10 @@
 package io.actd.statemachine.cluster;
 
+import com.google.protobuf.ByteString;
+import io.actd.protocol.ExtensionApi;
+import io.actd.protocol.api.Member;
 import io.actd.protocol.extension.ClusterStatusResponse;
+import io.actd.protocol.wal.ConfChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the rules decide must depend only on the log. The writer thread calls {@link #check} and {@link #onApplied}, and any
  * thread may call the rest.
  */
+@ExtensionApi
 public interface ConfChangeRules {
     /** The rules of a store without such an extension. */
     ConfChangeRules MANUAL = new ConfChangeRules() {};
@@ -46,4 +51,15 @@ public interface ConfChangeRules {
 
     /** Adds this state to a report that already lists the members. */
     default void describe(ClusterStatusResponse.Builder status) {}
+
+    /**
+     * A conf change that an extension has decided on, and that only its {@link ConfChangeRules} can accept.
+     *
+     * @param type {@code AddNode} promotes a learner, and {@code RemoveNode} removes a member. {@code AddLearnerNode}
+     *     demotes a voter, or adds a learner whose ID is that of its disk.
+     * @param member only a new member needs more than its ID
+     * @param replaces the member that is removed in the same step as a learner is added; 0 if none
+     * @param details for the extension; the core does not read them
+     */
+    record AutomaticChange(ConfChange.Type type, Member member, long replaces, ByteString details) {}
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.wal.ConfChange;
+import io.actd.statemachine.cluster.ConfChangeRules.AutomaticChange;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,13 +5,13 @@ import io.actd.protocol.RequestException;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
 
 /** Discards the history before a revision (spec C-1). Its records are removed later, in the background. */
-public record Compact(CompactionRequest request) implements Command, UserOperation {
+public record Compact(CompactionRequest request) implements Command, Operation.ForUser {
 
     @Override
     public Policy policy() {

@@ -6,8 +6,8 @@ import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutOptions;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 
 /** Deletes the keys of a range at one revision (spec D-1 to D-4). */

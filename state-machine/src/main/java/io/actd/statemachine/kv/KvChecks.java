@@ -5,10 +5,9 @@ import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
-import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseTable;
+import io.actd.statemachine.operation.Command.Writes;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.Writes;
 import java.util.List;
 
 /**
@@ -53,7 +52,7 @@ final class KvChecks {
     }
 
     private static void checkOptions(LeaseTable leases, TxnReadView before, List<RequestOp> ops, PutOptions options) {
-        EtcdError.LEASE_TTL_TOO_LARGE.throwIf(options.getTtlSeconds() > LeaseGrant.MAX_TTL_SECONDS);
+        EtcdError.LEASE_TTL_TOO_LARGE.throwIf(options.getTtlSeconds() > LeaseTable.MAX_TTL_SECONDS);
         var puts = ops.stream()
                 .filter(RequestOp::hasRequestPut)
                 .map(RequestOp::getRequestPut)

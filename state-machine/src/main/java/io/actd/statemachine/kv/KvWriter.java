@@ -16,7 +16,6 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.ResponseOp;
-import io.actd.statemachine.lease.LeaseGrant;
 import io.actd.statemachine.lease.LeaseTable;
 import io.actd.statemachine.operation.Operation.BlockedBy;
 import io.actd.statemachine.operation.Operation.Cost;
@@ -65,7 +64,7 @@ final class KvWriter {
 
     /** Adds the cost of the implicit lease to that of the puts. */
     static Cost cost(PutOptions options, long spaceBytes, long heapBytes) {
-        var lease = spaceBytes > 0 && options.getTtlSeconds() > 0 ? LeaseGrant.COST : Cost.LOOKUP;
+        var lease = spaceBytes > 0 && options.getTtlSeconds() > 0 ? LeaseTable.LEASE_COST : Cost.LOOKUP;
         return Cost.ofState(spaceBytes + lease.spaceBytes(), heapBytes + lease.heapBytes());
     }
 

@@ -3,7 +3,6 @@ package io.actd.statemachine.kv;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutOptions;
@@ -11,8 +10,8 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -23,10 +22,7 @@ import java.util.function.LongSupplier;
  *
  * @param options asks for a TTL or a sequential key
  */
-@ExtensionApi
 public record Put(PutRequest request, PutOptions options) implements Command {
-    /** The space that a put takes beyond its key and value (spec MT-6). */
-    public static final long OVERHEAD_BYTES = 256;
 
     private static final long KEY_HEAP_BYTES = 100;
 
@@ -67,8 +63,10 @@ public record Put(PutRequest request, PutOptions options) implements Command {
 
     /** A put that keeps the value stores it again. */
     static long spaceBytes(PutRequest put, State state) {
-        if (put.getIgnoreValue()) return OVERHEAD_BYTES + state.store().index().liveBytes(put.getKey());
-        return OVERHEAD_BYTES + put.getKey().size() + put.getValue().size();
+        if (put.getIgnoreValue()) {
+            return Cost.PUT_OVERHEAD_BYTES + state.store().index().liveBytes(put.getKey());
+        }
+        return Cost.PUT_OVERHEAD_BYTES + put.getKey().size() + put.getValue().size();
     }
 
     /** Assumes that the key is new. A key with a lease is in the index and twice in the lease table. */

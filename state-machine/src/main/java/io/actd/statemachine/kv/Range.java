@@ -5,10 +5,10 @@ import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
+import io.actd.statemachine.operation.Permissions.Right;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
-import io.actd.statemachine.operation.Right;
 import io.actd.statemachine.operation.State;
 import io.actd.statemachine.range.DeferredResponse;
 

@@ -5,7 +5,7 @@ import io.actd.persistence.backend.RecordCodec;
 import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RevisionJumpRequest;
-import io.actd.statemachine.operation.InternalCommand;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.time.Instant;
@@ -19,7 +19,7 @@ import java.util.List;
  *
  * @param unixMillis the time of the recovery
  */
-public record RevisionJump(long unixMillis) implements InternalCommand {
+public record RevisionJump(long unixMillis) implements Command.Internal {
     /**
      * The record of bucket {@code meta} with which a restore asks for a jump at the next entry. That is the no-op of
      * the first leader, whose term is the time of the restore. Members that were restored at different times thus

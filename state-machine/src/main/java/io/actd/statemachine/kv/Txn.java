@@ -3,7 +3,6 @@ package io.actd.statemachine.kv;
 import com.google.common.collect.Iterables;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.SequentialKeys;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -14,8 +13,8 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.operation.State;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +28,6 @@ import java.util.function.ToLongFunction;
  *
  * @param options apply to all its puts
  */
-@ExtensionApi
 public record Txn(TxnRequest request, PutOptions options) implements Command {
     /**
      * Nesting multiplies the limit of spec TX-2, and each operation takes a hundred times its encoded size on the heap.

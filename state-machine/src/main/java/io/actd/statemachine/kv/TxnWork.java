@@ -3,7 +3,7 @@ package io.actd.statemachine.kv;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.actd.persistence.mvcc.index.ReadRevision;
-import io.actd.persistence.mvcc.read.ReadCost;
+import io.actd.persistence.mvcc.read.RangeSelection;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.TxnRequest;
@@ -63,7 +63,7 @@ final class TxnWork {
         if (compared.size() + deletes.size() <= 1) return;
         var store = state.store();
         long left = ALLOWED_BYTES
-                + 2 * (store.space().sizeInUseBytes() + store.space().recordCount() * ReadCost.MIN_KEY_BYTES);
+                + 2 * (store.space().sizeInUseBytes() + store.space().recordCount() * RangeSelection.MIN_KEY_BYTES);
         Iterable<Long> costs = Iterables.concat(
                 Lists.transform(compared, read -> store.reader()
                         .readCost(read.range(), read.revision(), 0, Long.MAX_VALUE, false)
@@ -71,7 +71,7 @@ final class TxnWork {
                 Lists.transform(
                         deletes,
                         delete -> (long) DeleteRange.visitedKeys(delete, state, Integer.MAX_VALUE)
-                                * ReadCost.MIN_KEY_BYTES));
+                                * RangeSelection.MIN_KEY_BYTES));
         long largest = 0;
         for (long cost : costs) {
             largest = Math.max(largest, cost);

@@ -3,7 +3,7 @@ package io.actd.statemachine.lease;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseCheckpointRequest;
 import io.actd.protocol.api.LeaseCheckpointResponse;
-import io.actd.statemachine.operation.InternalCommand;
+import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param grantIds the grant of each lease; empty for any grant
  */
-public record CheckpointLeases(LeaseCheckpointRequest request, List<Long> grantIds) implements InternalCommand {
+public record CheckpointLeases(LeaseCheckpointRequest request, List<Long> grantIds) implements Command.Internal {
 
     @Override
     public Effect evaluate(State state, Permissions caller) {

@@ -1,16 +1,15 @@
 package io.actd.statemachine.lease;
 
 import io.actd.protocol.EtcdError;
-import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Command.Writes;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.operation.UserOperation;
-import io.actd.statemachine.operation.Writes;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -20,13 +19,7 @@ import java.util.function.LongSupplier;
  * @param requestId of the log entry, which tells this grant from another one with the same lease ID; 0 until it is
  *     proposed
  */
-@ExtensionApi
-public record LeaseGrant(LeaseGrantRequest request, long requestId) implements Command, UserOperation {
-    /** The longest TTL that may be granted (spec L-2). */
-    public static final long MAX_TTL_SECONDS = 9_000_000_000L;
-
-    /** The record of a lease, and its objects in the table and in the leader's timers. */
-    public static final Cost COST = Cost.ofState(64, 400);
+public record LeaseGrant(LeaseGrantRequest request, long requestId) implements Command, Operation.ForUser {
 
     /** Creates a client's request. */
     public LeaseGrant(LeaseGrantRequest request) {
@@ -40,7 +33,7 @@ public record LeaseGrant(LeaseGrantRequest request, long requestId) implements C
 
     @Override
     public Cost cost(State state) {
-        return COST;
+        return LeaseTable.LEASE_COST;
     }
 
     @Override
@@ -53,7 +46,7 @@ public record LeaseGrant(LeaseGrantRequest request, long requestId) implements C
         var leases = LeaseTable.of(state);
         long leaseId = request.getID();
         EtcdError.LEASE_NOT_FOUND.throwIf(leaseId == 0);
-        EtcdError.LEASE_TTL_TOO_LARGE.throwIf(request.getTTL() > MAX_TTL_SECONDS);
+        EtcdError.LEASE_TTL_TOO_LARGE.throwIf(request.getTTL() > LeaseTable.MAX_TTL_SECONDS);
         EtcdError.LEASE_EXISTS.throwIf(leases.exists(leaseId));
         // Before the cluster has a version of actd, the entry may be etcd's, whose proposer has not raised the TTL.
         var cluster = ClusterTable.of(state);

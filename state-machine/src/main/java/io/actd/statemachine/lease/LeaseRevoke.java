@@ -9,8 +9,8 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.Permissions;
-import io.actd.statemachine.operation.SimpleOperation;
 import io.actd.statemachine.operation.State;
 import java.util.List;
 
@@ -19,7 +19,7 @@ import java.util.List;
  *
  * @param grantIds for an expiry, the grant that has expired; empty for a client's request
  */
-public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) implements Command, SimpleOperation {
+public record LeaseRevoke(LeaseRevokeRequest request, List<Long> grantIds) implements Command, Operation.Simple {
     /** Creates a client's request. */
     public LeaseRevoke(LeaseRevokeRequest request) {
         this(request, List.of());

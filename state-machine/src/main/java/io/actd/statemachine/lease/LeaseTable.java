@@ -10,6 +10,7 @@ import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.extension.LeaseInfo;
 import io.actd.protocol.lease.Lease;
 import io.actd.statemachine.operation.Command;
+import io.actd.statemachine.operation.Operation.Cost;
 import io.actd.statemachine.operation.State;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 @ExtensionApi
 public final class LeaseTable {
+    /** The longest TTL that may be granted (spec L-2). */
+    public static final long MAX_TTL_SECONDS = 9_000_000_000L;
+
+    /** The record of a lease, and its objects in the table and in the leader's timers. */
+    public static final Cost LEASE_COST = Cost.ofState(64, 400);
+
     /**
      * The replicated state of a lease.
      *
@@ -90,7 +97,7 @@ public final class LeaseTable {
         try (var records = backend.scan(Bucket.LEASE, new byte[0], null)) {
             while (records.next()) count++;
         }
-        return count * LeaseGrant.COST.heapBytes();
+        return count * LEASE_COST.heapBytes();
     }
 
     /** Returns the lease with this id, or null if there is none. */
@@ -152,7 +159,7 @@ public final class LeaseTable {
 
     /** Estimates the heap that leases and their keys take on a leader, in bytes. */
     public long heapBytes() {
-        return LeaseGrant.COST.heapBytes() * leases.size() + leaseByKey.heapBytes() + keysByLease.heapBytes();
+        return LEASE_COST.heapBytes() * leases.size() + leaseByKey.heapBytes() + keysByLease.heapBytes();
     }
 
     /** Returns whether a lease was granted and is not revoked yet, even if its TTL has passed. */

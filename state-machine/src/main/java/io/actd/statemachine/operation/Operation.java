@@ -6,6 +6,7 @@ import io.actd.persistence.mvcc.revision.RevisionEvents;
 import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Feature;
 import io.actd.statemachine.range.DeferredResponse;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -225,6 +226,9 @@ public interface Operation {
      * @param budget where the heap is counted
      */
     record Cost(Work work, long spaceBytes, long heapBytes, MemoryBudgets.Budget budget) {
+        /** The space that a put takes beyond its key and value (spec MT-6). */
+        public static final long PUT_OVERHEAD_BYTES = 256;
+
         public static final Cost LOOKUP = ofState(0, 0);
         public static final Cost READ = LOOKUP.with(Work.READ);
         public static final Cost PAGE = LOOKUP.with(Work.PAGE);
@@ -267,12 +271,97 @@ public interface Operation {
             return new Result(response.skeleton(), response, null);
         }
 
+        /** Returns a copy that makes watchers read the changes up to this revision from the store. */
+        public Result withOmittedEvents(long revision) {
+            return new Result(response, deferred, new RevisionEvents(revision, List.of()));
+        }
+
         /**
          * Returns the result with its key-values in the response, if {@link DeferredResponse#readIfCached} has them.
          */
         public Result readIfCached() {
             var whole = deferred == null ? null : deferred.readIfCached();
             return whole == null ? this : new Result(whole, null, events);
+        }
+    }
+
+    /**
+     * Limits on what clients write (spec requests.md).
+     *
+     * @param maxRequestBytes the largest encoded command
+     * @param maxTxnOps the limit of spec TX-2
+     * @param quotaBytes the effective space quota, as Status reports it; 0 or less for none
+     */
+    record RequestLimits(int maxRequestBytes, int maxTxnOps, long quotaBytes) {
+        /** How much a request message may exceed {@code maxRequestBytes}. */
+        private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
+
+        /** Throws {@link IllegalArgumentException} if a maximum is negative, or the size is 0. */
+        public RequestLimits {
+            if (maxRequestBytes <= 0) throw new IllegalArgumentException("maxRequestBytes " + maxRequestBytes);
+            if (maxTxnOps < 0) throw new IllegalArgumentException("maxTxnOps " + maxTxnOps);
+        }
+
+        /** Returns the size of the largest message that is accepted from a client. */
+        public int maxReceiveBytes() {
+            return maxRequestBytes + MESSAGE_OVERHEAD_BYTES;
+        }
+    }
+
+    /**
+     * A variant of another operation. It has the same checks, so that a change to that operation cannot leave it
+     * behind.
+     */
+    interface Delegating extends Operation {
+        /** Returns the operation that answers whatever this one does not override. */
+        Operation delegate();
+
+        @Override
+        default Policy policy() {
+            return delegate().policy();
+        }
+
+        @Override
+        default void validate(RequestLimits limits) {
+            delegate().validate(limits);
+        }
+
+        @Override
+        default void authorize(Permissions caller, State state) {
+            delegate().authorize(caller, state);
+        }
+
+        @Override
+        default Cost cost(State state) {
+            return delegate().cost(state);
+        }
+    }
+
+    /** Like a {@link ForUser}, but the user needs the root role. */
+    interface ForRoot extends ForUser {
+        @Override
+        default void authorize(Permissions caller, State state) {
+            caller.requireRoot();
+        }
+    }
+
+    /** An operation that any authenticated user may call. */
+    interface ForUser extends Simple {
+
+        @Override
+        default void authorize(Permissions caller, State state) {
+            caller.requireUser();
+        }
+    }
+
+    /** An operation for which every request is valid and costs only a lookup, unless it says otherwise. */
+    interface Simple extends Operation {
+        @Override
+        default void validate(RequestLimits limits) {}
+
+        @Override
+        default Cost cost(State state) {
+            return Cost.LOOKUP;
         }
     }
 }

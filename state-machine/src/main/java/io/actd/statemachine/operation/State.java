@@ -3,6 +3,7 @@ package io.actd.statemachine.operation;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.protocol.ExtensionApi;
+import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.ResponseHeader;
 
 /** The applied state of one store. Any thread may read it; only the effect of a command may change it. */
@@ -13,6 +14,9 @@ public interface State {
 
     /** Returns the table of a feature. Each table has a static method {@code of} that calls this. */
     <T> T table(Class<T> type);
+
+    /** Returns whether any member has an alarm of this type. */
+    boolean hasAlarm(AlarmType type);
 
     /** Returns the index of the last applied entry. */
     long appliedIndex();

@@ -52,6 +52,11 @@ public record DeferredResponse(MvccStore store, Message skeleton, List<@Nullable
                     RangeRequest.newBuilder().setKey(key).setRangeEnd(rangeEnd).build(), beforeChange);
         }
 
+        /** Returns the read at the point that has these parts of a {@link ReadRevision}. */
+        public static Read at(long main, int subLimit, RangeRequest request) {
+            return new Read(request, new ReadRevision(main, subLimit));
+        }
+
         /** Reads at the request's revision, or at {@code present} if it has none. */
         public static Read of(RangeRequest request, ReadRevision present) {
             return new Read(request, request.getRevision() > 0 ? ReadRevision.of(request.getRevision()) : present);

@@ -6,6 +6,7 @@ import io.actd.persistence.environment.UncheckedIo;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.persistence.mvcc.read.Encoding;
+import io.actd.persistence.mvcc.read.RangeSelection;
 import io.actd.persistence.mvcc.read.ReadCompactedException;
 import io.actd.persistence.mvcc.read.ReadCost;
 import io.actd.protocol.EtcdError;
@@ -91,7 +92,7 @@ public final class RangePages implements AutoCloseable {
             return;
         }
         var cost = cost(stores.get(), Long.MAX_VALUE);
-        long stored = Math.min(cost.bytes(), chunkBytes + cost.maxRecordBytes()) + ReadCost.MIN_KEY_BYTES;
+        long stored = Math.min(cost.bytes(), chunkBytes + cost.maxRecordBytes()) + RangeSelection.MIN_KEY_BYTES;
         reserveChunks(stored + stored / 32); // with the tags and lengths of the encoding
     }
 
@@ -175,7 +176,7 @@ public final class RangePages implements AutoCloseable {
                         .build();
         boolean more = !rest.getCountOnly() && sent + limit < whole.getCount();
         boolean last = !more || limit == rest.getLimit();
-        reserveChunks(Math.max(keyValues.length(), rest.getCountOnly() ? 0 : limit * ReadCost.MIN_KEY_BYTES));
+        reserveChunks(Math.max(keyValues.length(), rest.getCountOnly() ? 0 : limit * RangeSelection.MIN_KEY_BYTES));
         var end = last ? whole.toBuilder().setMore(more).build() : RangeResponse.getDefaultInstance();
         var page = new Page(Encoding.concat(List.of(keyValues, Encoding.of(end))));
 

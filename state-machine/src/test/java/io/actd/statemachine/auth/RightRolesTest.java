@@ -28,7 +28,7 @@ import io.actd.statemachine.ApplyResult;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateMachineFixture;
 import io.actd.statemachine.operation.AuthInfo;
-import io.actd.statemachine.operation.Right;
+import io.actd.statemachine.operation.Permissions.Right;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

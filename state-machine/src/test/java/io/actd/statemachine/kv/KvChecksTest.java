@@ -11,7 +11,7 @@ import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.statemachine.StateMachineFixture;
-import io.actd.statemachine.operation.Writes;
+import io.actd.statemachine.operation.Command.Writes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -7,9 +7,9 @@ import io.actd.statemachine.StateView;
 import io.actd.statemachine.auth.AuthChecks;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Permissions;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.range.DeferredResponse;
 import org.jspecify.annotations.Nullable;
 

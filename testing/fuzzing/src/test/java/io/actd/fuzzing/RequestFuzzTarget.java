@@ -29,10 +29,9 @@ import io.actd.statemachine.auth.AuthQuery;
 import io.actd.statemachine.kv.Range;
 import io.actd.statemachine.operation.AuthInfo;
 import io.actd.statemachine.operation.Command;
-import io.actd.statemachine.operation.DelegatingOperation;
 import io.actd.statemachine.operation.Operation;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import io.actd.statemachine.operation.Query;
-import io.actd.statemachine.operation.RequestLimits;
 import io.actd.statemachine.testkit.Operations;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -141,7 +140,7 @@ public abstract class RequestFuzzTarget extends FuzzTarget {
                 operation.authorize(caller, state.view().current());
             }
             operation.cost(state.view().current());
-            if (operation instanceof DelegatingOperation variant
+            if (operation instanceof Operation.Delegating variant
                     && !(operation instanceof Query)
                     && policy.idempotence() != Operation.Idempotence.READ_ONLY) {
                 operation = variant.delegate();

@@ -233,7 +233,7 @@ class StandbySimulationTest {
             clusters.await("the copy", RECOVERY, () -> revisionOf(clusters.standby) == 2);
             long incarnation = member.api().disk().incarnation().id();
             var reseed = StandbyChangeRequest.newBuilder().setAction(Action.RESEED);
-            member.crashes().atFailpoint("standby-reset-after-rename", cause, () -> {});
+            member.crashes().atFailpoint("store-reset-after-rename", cause, () -> {});
             clusters.send(member, RpcRequest.of(reseed.build()));
             clusters.await("the crash", RECOVERY, () -> !member.isRunning());
 

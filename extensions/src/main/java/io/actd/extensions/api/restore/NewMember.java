@@ -10,7 +10,7 @@ import io.actd.persistence.wal.WalMetadata;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.HardState;
 import io.actd.statemachine.ConsistentIndex;
-import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.StateExtension.NamedBucket;
 import io.actd.statemachine.cluster.ClusterTable;
 import io.actd.statemachine.kv.RevisionJump;
 import io.actd.statemachine.restore.StoreBuilder;
@@ -73,8 +73,10 @@ public record NewMember(InitialMembers initialMembers, OptionalLong bumpRevision
         for (var extension : Extensions.state()) {
             var named = extension.bucket();
             if (named == null) continue;
+            var backup = store.flush();
             extension.restoreMembership(
-                    store.flush(), (key, value) -> kept.add(() -> store.put(named.bucket(), key, value)));
+                    key -> backup.get(named.bucket(), key),
+                    (key, value) -> kept.add(() -> store.put(named.bucket(), key, value)));
         }
         var bootstrapped = initialMembers.store();
         for (var named : StoreFile.BUCKETS) {

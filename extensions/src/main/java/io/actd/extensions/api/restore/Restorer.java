@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +24,14 @@ public record Restorer(Path file, boolean check, NewMember member, ChangeSource 
     /** Adds changes to a store that was filled from a snapshot. */
     @FunctionalInterface
     public interface ChangeSource {
-        ChangeSource NONE = (store, revision) -> revision;
+        ChangeSource NONE = (state, revision) -> revision;
 
-        /** Returns the new revision. */
-        long addTo(StoreBuilder store, long revision) throws IOException;
+        /**
+         * Returns the new revision.
+         *
+         * @param state loads the state machine of the store. Call it at most once
+         */
+        long addTo(Supplier<OfflineState> state, long revision) throws IOException;
     }
 
     /** Returns the revision of the new store. */
@@ -47,7 +52,7 @@ public record Restorer(Path file, boolean check, NewMember member, ChangeSource 
 
     private long writeTo(DataDirBuilder target, Future<byte[]> checked, Consumer<String> warnings) throws IOException {
         try (var store = target.newStore()) {
-            long revision = laterChanges.addTo(store, copy(file, store));
+            long revision = laterChanges.addTo(() -> new OfflineState(store), copy(file, store));
             long fingerprint = ByteBuffer.wrap(result(checked)).getLong();
             return member.finish(target, store, revision, fingerprint, warnings);
         }

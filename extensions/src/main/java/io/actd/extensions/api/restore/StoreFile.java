@@ -13,7 +13,7 @@ import io.actd.persistence.bbolt.BoltFile;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.statemachine.ConsistentIndex;
-import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.StateExtension.NamedBucket;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

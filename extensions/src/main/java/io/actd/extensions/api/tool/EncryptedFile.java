@@ -1,6 +1,5 @@
 package io.actd.extensions.api.tool;
 
-import io.actd.persistence.environment.Platform;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,8 +7,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Set;
 
 /**
  * Writes a file that is encrypted to public keys, and that only its owner can open. If it is closed without
@@ -24,8 +21,7 @@ public final class EncryptedFile extends OutputStream {
     public EncryptedFile(Path path, PublicKeys keys) throws IOException {
         this.path = path;
         Files.deleteIfExists(path);
-        var options = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
-        this.channel = FileChannel.open(path, options, Platform.ownerOnlyFile());
+        this.channel = OwnerOnlyFile.create(path);
         try {
             this.plain = keys.encrypt(new Output());
         } catch (IOException | RuntimeException e) {

@@ -4,7 +4,6 @@ import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Longs;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.PublicKeys;
-import io.actd.persistence.environment.Platform;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -20,7 +19,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -193,12 +191,6 @@ public record BackupDirectory(Path path) implements Backup {
 
     private static String stem(Instant time, long revision) {
         return TIME.format(time) + "-r" + revision;
-    }
-
-    /** Creates a file that only its owner can read. */
-    static FileChannel createFile(Path file) throws IOException {
-        var options = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
-        return FileChannel.open(file, options, Platform.ownerOnlyFile());
     }
 
     public Path tempSnapshot() {

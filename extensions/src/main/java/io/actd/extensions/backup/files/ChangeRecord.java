@@ -2,7 +2,7 @@ package io.actd.extensions.backup.files;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.LogPages;
 import io.actd.persistence.backend.Compressor;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
@@ -60,7 +60,7 @@ public record ChangeRecord(long millis, Message message) {
 
     private static ReadLogResponse requireValidIds(ReadLogResponse page) throws InvalidProtocolBufferException {
         if (page.getAfterIndex() < 0
-                || AppliedLog.lastIndex(page) < 0
+                || LogPages.lastIndex(page) < 0
                 || page.getEntriesList().stream().anyMatch(entry -> entry.getTerm() <= 0)) {
             throw new InvalidProtocolBufferException("a log entry has an invalid term or index");
         }

@@ -1,6 +1,7 @@
 package io.actd.extensions.backup.files;
 
 import io.actd.extensions.api.tool.EncryptedFile;
+import io.actd.extensions.api.tool.OwnerOnlyFile;
 import io.actd.extensions.api.tool.PublicKeys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +30,7 @@ final class EncryptedChangeOutput implements ChangeOutput {
         this.journalPath = unfinished.path();
         this.keys = keys;
         this.end = LogEnd.before(unfinished);
-        this.journal = BackupDirectory.createFile(journalPath);
+        this.journal = OwnerOnlyFile.create(journalPath);
         writeJournal(ByteBuffer.wrap(Journal.MAGIC));
         BackupDirectory.sync(journalPath.resolveSibling("."));
         this.whole = new EncryptedFile(tempPath(journalPath), keys);

@@ -1,11 +1,10 @@
 package io.actd.extensions.backup.files;
 
 import com.google.common.hash.Hashing;
-import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.LogPages;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.extension.ReadLogResponse;
-import io.actd.raft.Payload;
-import io.actd.statemachine.CommandPayload;
+import io.actd.statemachine.AppliedLog;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -44,7 +43,7 @@ public record LogEnd(
         return new LogEnd(
                 page.getHeader().getClusterId(),
                 page.getIncarnation(),
-                AppliedLog.lastIndex(page),
+                LogPages.lastIndex(page),
                 Math.max(revision, page.getAppliedRevision()),
                 page.getAppliedRevision(),
                 page.getEntriesCount() == 0
@@ -60,7 +59,7 @@ public record LogEnd(
     public static long mark(ReadLogResponse.Entry entry) {
         var hasher = Hashing.sha256().newHasher().putLong(entry.getTerm());
         if (!entry.getConfChange()) {
-            var command = CommandPayload.decode(Payload.of(entry.getPayload().toByteArray()));
+            var command = AppliedLog.decode(entry.getPayload().toByteArray());
             hasher.putLong(command.getUnixMillis()).putLong(command.getHeader().getID());
         }
         return Integer.toUnsignedLong(hasher.hash().asInt());

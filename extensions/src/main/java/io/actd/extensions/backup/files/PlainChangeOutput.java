@@ -1,5 +1,6 @@
 package io.actd.extensions.backup.files;
 
+import io.actd.extensions.api.tool.OwnerOnlyFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,7 +22,7 @@ final class PlainChangeOutput implements ChangeOutput {
     }
 
     static PlainChangeOutput create(ChangeFile unfinished) throws IOException {
-        var output = new PlainChangeOutput(unfinished, BackupDirectory.createFile(unfinished.path()));
+        var output = new PlainChangeOutput(unfinished, OwnerOnlyFile.create(unfinished.path()));
         output.write(ChangeRecord.MAGIC);
         BackupDirectory.sync(unfinished.path().resolveSibling("."));
         return output;

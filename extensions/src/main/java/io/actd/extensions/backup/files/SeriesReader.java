@@ -2,7 +2,7 @@ package io.actd.extensions.backup.files;
 
 import com.google.protobuf.Message;
 import io.actd.extensions.api.tool.PrivateKeys;
-import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.LogPages;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.extension.ReadLogResponse;
 import java.io.IOException;
@@ -73,7 +73,7 @@ public final class SeriesReader implements AutoCloseable {
 
     private void onPage(ReadLogResponse page) throws IOException {
         if (lastLogPage != null) requireNoGap(highestIndex, page);
-        highestIndex = Math.max(highestIndex, AppliedLog.lastIndex(page)); // files may overlap
+        highestIndex = Math.max(highestIndex, LogPages.lastIndex(page)); // files may overlap
         revision = Math.max(revision, page.getAppliedRevision());
         clusterId = page.getHeader().getClusterId();
         lastLogPage = page;

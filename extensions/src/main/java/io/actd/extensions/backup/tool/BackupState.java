@@ -1,18 +1,12 @@
 package io.actd.extensions.backup.tool;
 
 import com.google.common.io.Closer;
-import io.actd.extensions.api.restore.DataDirBuilder;
-import io.actd.extensions.api.restore.Restorer;
+import io.actd.extensions.api.restore.OfflineState;
 import io.actd.extensions.api.restore.StoreFile;
-import io.actd.extensions.api.tool.TempDirectory;
-import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.RestorePoint;
-import io.actd.extensions.backup.files.SavedSnapshot;
 import io.actd.statemachine.operation.State;
-import io.actd.statemachine.restore.StoreBuilder;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -39,11 +33,9 @@ public final class BackupState implements Closeable {
     public BackupState(RestorePoint point) throws IOException {
         StoreFile.verifyChecksum(point.series().fetch(point.snapshot()));
         try {
-            var directory = new TempDirectory();
-            resources.register(directory::close);
-            var store = load(point.series(), point.snapshot(), directory);
-            resources.register(store::close);
-            replayer = new LogReplayer(point.series(), point.snapshot(), store);
+            var machine =
+                    resources.register(OfflineState.ofSnapshot(point.series().fetch(point.snapshot())));
+            replayer = new LogReplayer(point.series(), point.snapshot(), machine);
             resources.register(replayer::close);
             replayer.replayWrittenBy(point, afterRevision -> true);
         } catch (Throwable e) { // also an OutOfMemoryError, after which actdctl exits without running shutdown hooks
@@ -69,17 +61,5 @@ public final class BackupState implements Closeable {
     @Override
     public void close() throws IOException {
         resources.close();
-    }
-
-    /** Returns a new store with the records of a snapshot. The caller closes it. */
-    static StoreBuilder load(BackupSeries series, SavedSnapshot snapshot, TempDirectory directory) throws IOException {
-        var store = new StoreBuilder(DataDirBuilder.ENVIRONMENT, directory.path(), Optional.empty());
-        try {
-            Restorer.copy(series.fetch(snapshot), store);
-            return store;
-        } catch (IOException | RuntimeException e) {
-            store.close();
-            throw e;
-        }
     }
 }

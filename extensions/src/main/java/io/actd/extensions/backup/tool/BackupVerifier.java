@@ -1,9 +1,9 @@
 package io.actd.extensions.backup.tool;
 
+import io.actd.extensions.api.restore.OfflineState;
 import io.actd.extensions.api.restore.StoreFile;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.CommandRunner;
-import io.actd.extensions.api.tool.TempDirectory;
 import io.actd.extensions.backup.files.Backup;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.RestorePoint;
@@ -94,9 +94,8 @@ final class BackupVerifier {
      */
     private void replay(BackupSeries series, SavedSnapshot snapshot, long logStart, List<HashKVResponse> serverHashes)
             throws IOException {
-        try (var directory = new TempDirectory();
-                var store = BackupState.load(series, snapshot, directory);
-                var replayer = new LogReplayer(series, snapshot, store)) {
+        try (var machine = OfflineState.ofSnapshot(series.fetch(snapshot));
+                var replayer = new LogReplayer(series, snapshot, machine)) {
             // The retention may have deleted entries after an old snapshot that wrote no revision, such as lease
             // grants.
             boolean isLast = snapshot.equals(series.snapshots().getLast());

@@ -1,6 +1,6 @@
 package io.actd.extensions.backup.tool;
 
-import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.LogPages;
 import io.actd.extensions.backup.files.LogEnd;
 import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.RpcException;
@@ -58,7 +58,7 @@ final class LogFetcher {
     /** Returns an empty page that ends where the next one begins. */
     ReadLogResponse position() {
         return last.toBuilder()
-                .setAfterIndex(AppliedLog.lastIndex(last))
+                .setAfterIndex(LogPages.lastIndex(last))
                 .clearEntries()
                 .build();
     }
@@ -79,7 +79,7 @@ final class LogFetcher {
      */
     void requireSameLog(RpcClient client) throws HistoryGapException {
         if (isLastEntry == null) return;
-        long index = AppliedLog.lastIndex(last);
+        long index = LogPages.lastIndex(last);
         var page = read(client, ReadLogRequest.newBuilder().setAfterIndex(index - 1));
         if (page.getEntriesCount() > 0 && !isLastEntry.test(page.getEntries(0))) {
             throw new HistoryGapException("log entry " + index + " has changed: the store was restored");
@@ -88,7 +88,7 @@ final class LogFetcher {
 
     /** Returns the next page, which is empty if the server has no further entries. */
     ReadLogResponse fetch(RpcClient client, long backupAgeMillis) throws HistoryGapException {
-        long index = AppliedLog.lastIndex(last);
+        long index = LogPages.lastIndex(last);
         var page = read(client, ReadLogRequest.newBuilder().setAfterIndex(index).setBackupAgeMillis(backupAgeMillis));
         if (page.getIncarnation() != last.getIncarnation()) {
             throw new HistoryGapException("the cluster has another log: the store was restored");

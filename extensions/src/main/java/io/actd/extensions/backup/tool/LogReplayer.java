@@ -1,25 +1,20 @@
 package io.actd.extensions.backup.tool;
 
-import io.actd.extensions.api.restore.DataDirBuilder;
 import io.actd.extensions.api.restore.OfflineState;
 import io.actd.extensions.api.restore.Restorer;
 import io.actd.extensions.api.tool.CommandException;
 import io.actd.extensions.api.tool.PointInTime;
 import io.actd.extensions.api.tool.ProgressBar;
-import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.LogPages;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.extensions.backup.files.RestorePoint;
 import io.actd.extensions.backup.files.SavedSnapshot;
 import io.actd.extensions.backup.files.SeriesReader;
-import io.actd.persistence.backend.buffer.BufferedBackend;
 import io.actd.persistence.environment.ProgressReporter.Unit;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.ReadLogResponse;
-import io.actd.raft.Entry;
-import io.actd.statemachine.CommandPayload;
-import io.actd.statemachine.StateMachine;
+import io.actd.statemachine.AppliedLog.LogEntry;
 import io.actd.statemachine.StateView;
-import io.actd.statemachine.restore.StoreBuilder;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -34,8 +29,7 @@ final class LogReplayer implements AutoCloseable {
     /** A store has the exact times of at least this many of its latest revisions. */
     private static final long EXACT_REVISIONS = 3000;
 
-    private final BufferedBackend backend;
-    private final StateMachine machine;
+    private final OfflineState machine;
     private final StateView state;
     /** Null if the series has only snapshots. */
     private final @Nullable SeriesReader changes;
@@ -43,11 +37,9 @@ final class LogReplayer implements AutoCloseable {
     private final EventConverter events;
     private ReadLogResponse page = ReadLogResponse.getDefaultInstance();
 
-    /** @param store has the records of the snapshot, and is closed by the caller */
-    LogReplayer(BackupSeries series, SavedSnapshot snapshot, StoreBuilder store) {
-        store.finish(); // writes the applied index
-        this.backend = new BufferedBackend(store.flush(), DataDirBuilder.ENVIRONMENT.failpoints());
-        this.machine = OfflineState.open(backend);
+    /** @param machine has the state of the snapshot, and is closed by the caller */
+    LogReplayer(BackupSeries series, SavedSnapshot snapshot, OfflineState machine) {
+        this.machine = machine;
         this.state = machine.view();
         this.changes = series.changes().isEmpty() ? null : series.changesAfter(snapshot);
         this.events = new EventConverter(state);
@@ -55,10 +47,10 @@ final class LogReplayer implements AutoCloseable {
 
     /** Returns the changes up to a restore point. */
     static Restorer.ChangeSource upTo(RestorePoint target, Consumer<String> warnings) {
-        return (store, revision) -> {
+        return (machine, revision) -> {
             if (target.isSnapshot()) return revision;
 
-            try (var replayer = new LogReplayer(target.series(), target.snapshot(), store)) {
+            try (var replayer = new LogReplayer(target.series(), target.snapshot(), machine.get())) {
                 replayer.replayWrittenBy(target, afterRevision -> true);
                 if (replayer.events.wasUsed()) {
                     replayer.finishEvents();
@@ -73,10 +65,10 @@ final class LogReplayer implements AutoCloseable {
 
     private void finishEvents() {
         var last = events.finish();
-        while (state.appliedIndex() < AppliedLog.lastIndex(last)) {
-            machine.apply(AppliedLog.entry(last, state.appliedIndex() + 1));
+        while (state.appliedIndex() < LogPages.lastIndex(last)) {
+            machine.apply(LogPages.entry(last, state.appliedIndex() + 1));
         }
-        OfflineState.flush(machine);
+        machine.flush();
     }
 
     StateView state() {
@@ -88,8 +80,8 @@ final class LogReplayer implements AutoCloseable {
         long revisions = target.revision() - state.appliedRevision();
         try (var progress = new ProgressBar("adding changes", Unit.REVISIONS, revisions)) {
             while (!target.endsAt(state.appliedRevision())) {
-                if (state.appliedIndex() < AppliedLog.lastIndex(page)) {
-                    apply(AppliedLog.entry(page, state.appliedIndex() + 1), progress);
+                if (state.appliedIndex() < LogPages.lastIndex(page)) {
+                    apply(LogPages.entry(page, state.appliedIndex() + 1), progress);
                 } else if (!readRecord(target::includes)) {
                     break;
                 }
@@ -107,10 +99,8 @@ final class LogReplayer implements AutoCloseable {
         try (var progress = new ProgressBar("reading changes", Unit.REVISIONS, target.revision() - readRevision)) {
             while (!target.endsAt(state.appliedRevision()) && hasEntry(target)) {
                 long revision = state.appliedRevision();
-                var entry = AppliedLog.entry(page, state.appliedIndex() + 1);
-                var command = entry.type() == Entry.Type.NORMAL
-                        ? CommandPayload.decode(entry.payload())
-                        : InternalRaftRequest.getDefaultInstance();
+                var entry = LogPages.entry(page, state.appliedIndex() + 1);
+                var command = entry.command();
                 if (revision >= target.revision() && !target.includes(writtenMillis(command))) break;
                 // Compactions must be applied, because they bound the store and can make later commands fail.
                 if (revision > readRevision && (compacts(command) || revision - readRevision >= EXACT_REVISIONS)) {
@@ -137,7 +127,7 @@ final class LogReplayer implements AutoCloseable {
      * target.
      */
     private boolean hasEntry(RestorePoint target) throws IOException {
-        while (state.appliedIndex() >= AppliedLog.lastIndex(page)) {
+        while (state.appliedIndex() >= LogPages.lastIndex(page)) {
             if (changes == null) return false;
             boolean isLater = !target.includes(changes.millis());
             if (isLater && changes.isUpToDate() && state.appliedRevision() >= target.revision()) return false;
@@ -155,11 +145,10 @@ final class LogReplayer implements AutoCloseable {
         return command.hasCompaction() || standby.hasCompactRevision() || standby.getBumpRevision() > 0;
     }
 
-    private void apply(Entry entry, ProgressBar progress) {
+    private void apply(LogEntry entry, ProgressBar progress) {
         long before = state.appliedRevision();
         machine.apply(entry);
         progress.add(state.appliedRevision() - before);
-        if (backend.bufferedBytes() > OfflineState.FLUSH_BYTES) OfflineState.flush(machine);
     }
 
     private void finish(RestorePoint target) {
@@ -170,7 +159,7 @@ final class LogReplayer implements AutoCloseable {
         if (state.store().jumps().isLost(target.revision())) {
             throw CommandException.error("revision " + target.revision() + " was skipped by a recovery");
         }
-        OfflineState.flush(machine);
+        machine.flush();
     }
 
     /** Returns false if the next record was saved at a time that is not accepted, or if there is none. */

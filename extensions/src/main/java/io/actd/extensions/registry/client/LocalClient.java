@@ -5,7 +5,6 @@ import io.actd.extensions.api.MemberSetup;
 import io.actd.extensions.api.OpenedMember;
 import io.actd.extensions.api.TenantPrefixes;
 import io.actd.persistence.mvcc.index.KeyRange;
-import io.actd.protocol.api.PutOptions;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RangeStreamResponse;
@@ -18,7 +17,6 @@ import io.actd.protocol.mvcc.KeyValue;
 import io.actd.requests.Caller;
 import io.actd.requests.RequestProcessor;
 import io.actd.requests.service.RpcMethods;
-import io.actd.statemachine.kv.Txn;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -60,9 +58,9 @@ public record LocalClient(RequestProcessor processor, Supplier<Tenants> tenants)
         return found.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : found.getKvs(0);
     }
 
-    /** Runs a Txn that this member may append only as the leader of this term. */
+    /** Runs a Txn with a write, which this member may append only as the leader of this term. */
     public CompletionStage<TxnResponse> txn(long term, TxnRequest txn) {
-        return processor.call(new Txn(txn, PutOptions.getDefaultInstance()), term, TxnResponse.class);
+        return processor.call(RpcMethods.TXN.operationOf(txn, Caller.MEMBER), term, TxnResponse.class);
     }
 
     CompletionStage<Long> revision(boolean linearizable) {

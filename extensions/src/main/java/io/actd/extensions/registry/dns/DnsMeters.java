@@ -1,7 +1,7 @@
 package io.actd.extensions.registry.dns;
 
-import io.actd.grpc.metrics.MetricFamily;
 import io.actd.grpc.metrics.MetricRegistry;
+import io.actd.grpc.metrics.MetricRegistry.MetricFamily;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 
 /** The metrics of the DNS server. Thread-safe. */

@@ -1,8 +1,9 @@
 package io.actd.extensions.standby.source;
 
 import com.google.common.base.Throwables;
-import io.actd.grpc.client.Channels;
+import io.actd.grpc.client.RpcClient;
 import io.actd.grpc.client.TlsOptions;
+import io.actd.protocol.ServerUrl;
 import io.actd.protocol.TlsErrors;
 import io.actd.protocol.TlsException;
 import io.grpc.ManagedChannel;
@@ -37,7 +38,7 @@ record Connector(TlsOptions tls) {
      */
     ManagedChannel connect(URI member) {
         try {
-            return Channels.connect(member, tls, TIMEOUT.toNanos(), TCP_TIMEOUT);
+            return RpcClient.openChannel(member, tls, TIMEOUT, TCP_TIMEOUT);
         } catch (IOException | InterruptedException | IllegalArgumentException e) {
             throw classify(member, e);
         }
@@ -54,7 +55,9 @@ record Connector(TlsOptions tls) {
         var alert = alertIn(failure);
         if (alert.isPresent()) return rejected(member, "it sends the TLS alert " + alert.get());
         boolean wasClosed = failure instanceof EOFException || causes.stream().anyMatch(SSLException.class::isInstance);
-        return wasClosed && Channels.usesTls(member) ? classifyClosed(member, failure) : notSent(member, failure);
+        return wasClosed && ServerUrl.parseEndpoint(member.toString(), false).tls()
+                ? classifyClosed(member, failure)
+                : notSent(member, failure);
     }
 
     /** A proxy without a server behind it also closes connections, but before the handshake. */

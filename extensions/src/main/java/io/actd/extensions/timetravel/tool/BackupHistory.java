@@ -12,7 +12,6 @@ import io.actd.extensions.backup.files.RestorePoint;
 import io.actd.extensions.backup.tool.BackupState;
 import io.actd.extensions.timetravel.Changes;
 import io.actd.persistence.mvcc.index.KeyRange;
-import io.actd.persistence.mvcc.index.ReadRevision;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.extension.Change;
@@ -73,13 +72,9 @@ public final class BackupHistory implements History {
 
     private static RangeResponse page(BackupState restored, RangeRequest request) {
         var keys = KeyRange.of(request.getKey(), request.getRangeEnd());
-        var cost = restored.read(state -> state.store()
-                .reader()
-                .readCost(
-                        keys, ReadRevision.of(request.getRevision()), request.getLimit(), KeyPages.PAGE_BYTES, false));
-        return range(
-                restored,
-                request.toBuilder().setLimit(Math.max(1, cost.keyValues())).build());
+        long count = restored.read(state ->
+                state.store().countFitting(keys, request.getRevision(), request.getLimit(), KeyPages.PAGE_BYTES));
+        return range(restored, request.toBuilder().setLimit(Math.max(1, count)).build());
     }
 
     @Override

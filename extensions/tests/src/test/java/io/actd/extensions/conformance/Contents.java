@@ -7,7 +7,7 @@ import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.bbolt.BoltFile;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.StatusResponse;
-import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.StateExtension.NamedBucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -16,7 +16,7 @@ import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
-import io.actd.statemachine.NamedBucket;
+import io.actd.statemachine.StateExtension.NamedBucket;
 import io.actd.statemachine.operation.Operation.Idempotence;
 import io.actd.statemachine.operation.Query;
 import java.io.IOException;

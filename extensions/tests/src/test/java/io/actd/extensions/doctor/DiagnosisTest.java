@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.api.TransferReason;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.extensions.timeline.Observation;
 import io.actd.extensions.timetravel.MassDelete;
 import io.actd.protocol.api.AlarmType;

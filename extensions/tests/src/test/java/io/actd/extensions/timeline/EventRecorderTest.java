@@ -3,8 +3,8 @@ package io.actd.extensions.timeline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.actors.api.MemberEvent;
+import io.actd.actors.api.MemberEvent.TransferReason;
 import io.actd.actors.api.RaftStatus;
-import io.actd.actors.api.TransferReason;
 import io.actd.grpc.TestServer;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.extension.ManagedMembership;
@@ -26,7 +26,7 @@ class EventRecorderTest {
     private static final long SUCCESSOR = 0xb;
     private static TestServer server;
 
-    private final EventRecorder recorder = new EventRecorder(server.member());
+    private final EventRecorder recorder = newRecorder();
     private final String voter = EventRecorder.name(server.member().state(), VOTER);
 
     @BeforeAll
@@ -73,7 +73,7 @@ class EventRecorderTest {
         var lastMessage = PeerProto.Leaving.newBuilder();
         recorder.record(new MemberEvent.Leaving(lastMessage));
 
-        var peer = new EventRecorder(server.member());
+        var peer = newRecorder();
         peer.record(new MemberEvent.PeerLeft(1, lastMessage.build()));
         assertEquals(
                 List.of(
@@ -105,7 +105,7 @@ class EventRecorderTest {
 
     @Test
     void followerFallsSilent_onlyTheLeaderRecordsItUnlessItHasStopped() {
-        var follower = new EventRecorder(server.member());
+        var follower = newRecorder();
         follower.record(new MemberEvent.PeerConnectionChanged(SUCCESSOR, false));
         assertEquals(List.of(), sentences(follower));
 
@@ -123,5 +123,10 @@ class EventRecorderTest {
                         .filter(sentence -> sentence.contains("reachable"))
                         .sorted()
                         .toList());
+    }
+
+    private EventRecorder newRecorder() {
+        var member = server.member();
+        return new EventRecorder(new MemberEvent.Opened(member.memberId(), "", member.state(), member.memory()));
     }
 }

@@ -2,7 +2,6 @@ package io.actd.persistence.mvcc.index;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.revision.RevisionKeys;
-import io.actd.protocol.ExtensionApi;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * of a compaction, so a caller on another thread than the writer's must confirm an answer with a validated read.
  * Thread-safe.
  */
-@ExtensionApi
 public final class IndexReader {
     private final KeyIndex index;
 

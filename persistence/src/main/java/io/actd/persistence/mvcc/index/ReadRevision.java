@@ -1,7 +1,6 @@
 package io.actd.persistence.mvcc.index;
 
 import io.actd.persistence.mvcc.revision.RevisionKeys;
-import io.actd.protocol.ExtensionApi;
 
 /**
  * The point in the history at which a read takes place. It may lie between two changes of one transaction.
@@ -9,7 +8,6 @@ import io.actd.protocol.ExtensionApi;
  * @param main the read sees all changes of lower revisions
  * @param subLimit of revision {@code main}, it sees the changes whose sub revision is below this
  */
-@ExtensionApi
 public record ReadRevision(long main, int subLimit) {
     /** Returns the point after all changes of a revision. */
     public static ReadRevision of(long main) {

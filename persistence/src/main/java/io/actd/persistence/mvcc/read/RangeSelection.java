@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** The revisions and lengths of the records that a read needs, in the order of its result. */
 @ExtensionApi
 public final class RangeSelection {
+    /** The minimum cost of a key, which accounts for the time to visit it and the memory of its decoded form. */
+    public static final int MIN_KEY_BYTES = 512;
+
     // Element 2i is the main revision. Element 2i + 1 has the length in its upper half, and the sub revision below.
     private long[] words = new long[2];
     private int size;

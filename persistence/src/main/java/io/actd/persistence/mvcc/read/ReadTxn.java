@@ -3,7 +3,6 @@ package io.actd.persistence.mvcc.read;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.persistence.mvcc.index.ReadRevision;
-import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @see StoreReader#read
  * @see StoreReader#optimisticRead
  */
-@ExtensionApi
 public final class ReadTxn implements AutoCloseable {
     final StoreReader reader;
     final long oldestRevision;

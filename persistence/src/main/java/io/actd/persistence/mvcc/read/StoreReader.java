@@ -80,7 +80,7 @@ public final class StoreReader {
             if (keysOnly && live >= 0 && IndexedKey.isInIndex(history, live)) {
                 recordBytes = Math.min(recordBytes, (long) keys.key().length + IndexedKey.MAX_OVERHEAD_BYTES);
             }
-            bytes += Math.max(ReadCost.MIN_KEY_BYTES, recordBytes);
+            bytes += Math.max(RangeSelection.MIN_KEY_BYTES, recordBytes);
             largest = Math.max(largest, recordBytes);
         }
         return new ReadCost(found, bytes, largest);

@@ -23,6 +23,7 @@ import io.actd.raft.LogRollbackException;
 import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
+import io.actd.statemachine.restore.StoreReset;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -411,8 +412,8 @@ public final class Host {
      */
     public void runAsStandby(List<String> flags, Supplier<SourceTransport> transport) {
         standbyFlags = flags;
-        flagTable = FlagTable.load(
-                List.of(new StandbyExtension(given -> transport.get(), engine -> MemberInstance::openBackend)));
+        flagTable = FlagTable.load(List.of(
+                new StandbyExtension(given -> transport.get(), new StoreReset(engine -> MemberInstance::openBackend))));
     }
 
     /** Starts later processes with the standby's extension too, which has a fenced source refuse reads. */

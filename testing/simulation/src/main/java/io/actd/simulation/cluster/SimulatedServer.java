@@ -21,7 +21,7 @@ import io.actd.requests.scheduler.Requester;
 import io.actd.requests.service.RpcMethods;
 import io.actd.simulation.scheduler.VirtualProcess;
 import io.actd.statemachine.operation.Operation.Priority;
-import io.actd.statemachine.operation.RequestLimits;
+import io.actd.statemachine.operation.Operation.RequestLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

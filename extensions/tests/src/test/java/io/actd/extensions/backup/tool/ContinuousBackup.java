@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.cli.actdutl.Actdutl;
 import io.actd.extensions.api.tool.CommandRunner;
-import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.LogPages;
 import io.actd.extensions.backup.files.BackupDirectory;
 import io.actd.extensions.backup.files.BackupSeries;
 import io.actd.grpc.client.RpcClient;
@@ -82,7 +82,7 @@ public final class ContinuousBackup implements AutoCloseable {
             await(() -> {
                 try (var saved = series().readLast()) {
                     return saved.revision() >= end.revision()
-                            && AppliedLog.lastIndex(saved.lastLogPage())
+                            && LogPages.lastIndex(saved.lastLogPage())
                                     >= end.position().getAfterIndex();
                 }
             });

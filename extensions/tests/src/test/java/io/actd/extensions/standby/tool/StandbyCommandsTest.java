@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("slow")
 class StandbyCommandsTest {
-    private static final String AFTER_RENAME = "standby-reset-after-rename";
+    private static final String AFTER_RENAME = "store-reset-after-rename";
 
     @TempDir
     Path dir;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.actd.cli.actdctl.ActdctlRunner;
 import io.actd.cli.actdctl.TestServer;
 import io.actd.cli.actdctl.Times;
-import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.LogPages;
 import io.actd.extensions.backup.files.BackupDirectory;
 import io.actd.extensions.backup.files.ChangeRecord;
 import io.actd.extensions.backup.tool.ContinuousBackup;
@@ -324,7 +324,7 @@ class BackupHistoryTest {
                 var put = InternalRaftRequest.newBuilder();
                 put.getPutBuilder().setKey(ByteString.copyFromUtf8("t/k")).setValue(ByteString.copyFromUtf8("v" + i));
                 var page = ReadLogResponse.newBuilder()
-                        .setAfterIndex(AppliedLog.lastIndex(saved.lastLogPage()) + i)
+                        .setAfterIndex(LogPages.lastIndex(saved.lastLogPage()) + i)
                         .setAppliedRevision(saved.revision() + i + 1);
                 page.addEntriesBuilder().setTerm(100).setPayload(put.build().toByteString());
                 file.append(new ChangeRecord(start.plusSeconds(2 * i).toEpochMilli(), page.build()));

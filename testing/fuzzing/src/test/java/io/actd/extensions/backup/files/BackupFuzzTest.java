@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.extensions.backup.AppliedLog;
+import io.actd.extensions.backup.LogPages;
 import io.actd.fuzzing.FuzzTarget;
 import io.actd.fuzzing.MessageGenerator;
 import io.actd.protocol.api.HashKVResponse;
@@ -105,7 +105,9 @@ class BackupFuzzTest extends FuzzTarget {
             while (reader.next()) {
                 records.add(new ChangeRecord(reader.millis(), reader.message()));
                 if (reader.message() instanceof ReadLogResponse page) {
-                    for (int i = 1; i <= page.getEntriesCount(); i++) AppliedLog.entry(page, page.getAfterIndex() + i);
+                    for (int i = 1; i <= page.getEntriesCount(); i++) {
+                        LogPages.entry(page, page.getAfterIndex() + i).toRaftEntry();
+                    }
                 }
             }
             return Optional.of(records);

@@ -1,14 +1,11 @@
 package io.actd.extensions.backup;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.persistence.wal.Wal;
-import io.actd.persistence.wal.WalEntryReader;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.extension.ReadLogResponse;
 import io.actd.protocol.extension.ReadLogResponseOrBuilder;
-import io.actd.raft.Entry;
-import io.actd.raft.Payload;
-import io.actd.statemachine.CommandPayload;
+import io.actd.statemachine.AppliedLog;
+import io.actd.statemachine.AppliedLog.LogEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -17,17 +14,15 @@ import java.util.List;
  * Serves ReadLog from a member's WAL. A snapshot and the entries after it determine all replicated state, so a backup
  * that has both needs to know no command and no table. Thread-safe.
  */
-public final class AppliedLog {
+public final class LogPages {
     private static final int PAGE_BYTES = 1 << 20;
 
-    private final Wal wal;
-    private final WalEntryReader reader;
+    private final AppliedLog log;
     private final long incarnation;
 
     /** Creates the reader for a member of the cluster incarnation with this ID. It needs no closing. */
-    AppliedLog(Wal wal, long incarnation) {
-        this.wal = wal;
-        this.reader = new WalEntryReader(wal);
+    LogPages(AppliedLog log, long incarnation) {
+        this.log = log;
         this.incarnation = incarnation;
     }
 
@@ -39,12 +34,12 @@ public final class AppliedLog {
      * @throws UncheckedIOException if the disk fails, or the WAL releases the entries meanwhile
      */
     synchronized ReadLogResponse.Builder read(long afterIndex, long applied, long revision) {
-        wal.retainSegments();
+        log.retain();
         var page = ReadLogResponse.newBuilder().setIncarnation(incarnation);
         try {
             var entries = afterIndex > 0 && afterIndex < applied
-                    ? reader.read(afterIndex + 1, applied, PAGE_BYTES).entries()
-                    : List.<Entry>of();
+                    ? log.read(afterIndex + 1, applied, PAGE_BYTES)
+                    : List.<LogEntry>of();
             for (var entry : entries) page.addEntries(encode(entry));
             page.setAfterIndex(entries.isEmpty() ? applied : afterIndex);
             return page.setAppliedRevision(lastIndex(page) == applied ? revision : 0);
@@ -57,13 +52,10 @@ public final class AppliedLog {
      * Converts a log entry to its form in the response. The start and the end of a simple token become no-ops. They
      * change nothing that is stored, and a member that lags accepts the token even after its end.
      */
-    private static ReadLogResponse.Entry.Builder encode(Entry entry) {
-        var encoded = ReadLogResponse.Entry.newBuilder()
-                .setTerm(entry.term())
-                .setConfChange(entry.type() == Entry.Type.CONF_CHANGE);
-        if (!encoded.getConfChange() && hasToken(CommandPayload.decode(entry.payload()))) return encoded;
-        return encoded.setPayload(
-                UnsafeByteOperations.unsafeWrap(entry.payload().bytes()));
+    private static ReadLogResponse.Entry.Builder encode(LogEntry entry) {
+        var encoded = ReadLogResponse.Entry.newBuilder().setTerm(entry.term()).setConfChange(entry.isConfChange());
+        if (hasToken(entry.command())) return encoded;
+        return encoded.setPayload(UnsafeByteOperations.unsafeWrap(entry.payload()));
     }
 
     private static boolean hasToken(InternalRaftRequest command) {
@@ -72,11 +64,13 @@ public final class AppliedLog {
     }
 
     /** Returns the entry with this log index, which must be in the page. */
-    public static Entry entry(ReadLogResponse page, long index) {
+    public static LogEntry entry(ReadLogResponse page, long index) {
         var entry = page.getEntries((int) (index - page.getAfterIndex() - 1));
-        var type = entry.getConfChange() ? Entry.Type.CONF_CHANGE : Entry.Type.NORMAL;
-        return new Entry(
-                entry.getTerm(), index, type, Payload.of(entry.getPayload().toByteArray()));
+        return new LogEntry(
+                entry.getTerm(),
+                index,
+                entry.getConfChange(),
+                entry.getPayload().toByteArray());
     }
 
     /** Returns the index after which the next page begins. */

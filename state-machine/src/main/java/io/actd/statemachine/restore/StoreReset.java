@@ -1,6 +1,5 @@
-package io.actd.extensions.standby;
+package io.actd.statemachine.restore;
 
-import io.actd.actors.member.MemberConfig;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
@@ -14,11 +13,9 @@ import io.actd.persistence.identity.Incarnation;
 import io.actd.persistence.mvcc.revision.RevisionJumps;
 import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.wal.Wal;
+import io.actd.protocol.ExtensionApi;
 import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
-import io.actd.protocol.extension.StandbyState.Phase;
-import io.actd.statemachine.restore.StoreBuilder;
-import io.actd.statemachine.restore.WalTail;
 import io.actd.statemachine.snapshot.StoreDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,9 +23,9 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the keys and leases from the files of a stopped member, because the revision of a running one cannot go back.
@@ -36,9 +33,27 @@ import java.util.function.Function;
  *
  * <p>The applied entries are dropped from the WAL, so that no member replays the old data. The member also enters a new
  * cluster incarnation, so that neither a peer that has not been reset nor a backup mixes the two histories.
+ *
+ * @param backends opens a store with an engine
  */
-record StoreReset(
-        MemberConfig config, Environment environment, Function<Optional<StorageEngine>, BackendFactory> backends) {
+@ExtensionApi
+public record StoreReset(Function<Optional<StorageEngine>, BackendFactory> backends) {
+    /** The part of the extension that has requested the reset. */
+    @FunctionalInterface
+    public interface Requester {
+        /**
+         * Chooses the records that the extension's bucket keeps, and returns the ID of the new incarnation.
+         *
+         * @param stored returns the value of a key in that bucket, or null
+         * @param kept takes the key and the value of each
+         * @throws IOException to refuse the reset
+         */
+        long prepare(Function<byte[], byte @Nullable []> stored, BiConsumer<byte[], byte[]> kept) throws IOException;
+    }
+
+    /** Resets the stores of a real process. */
+    public static final StoreReset DEFAULT = new StoreReset(BackendFactory::of);
+
     // These markers let a start continue after a crash.
     private static final String REQUESTED = "reset-requested";
     private static final String PREPARED = "reset-prepared";
@@ -46,54 +61,40 @@ record StoreReset(
     private static final List<byte[]> REVISION_METADATA = List.of(
             RevisionRecords.SCHEDULED, RevisionRecords.FINISHED, RevisionRecords.PLACEHOLDER, RevisionJumps.RECORD);
 
-    /** Returns the directory for the temporary files of a standby, which each start deletes. */
-    static Path workDirectory(MemberConfig config) {
-        return config.dataDir().resolve("member").resolve("standby");
+    /**
+     * Has the next start reset the member.
+     *
+     * @param work a directory of the extension in the member's directory {@code member}
+     */
+    public static void request(Environment environment, Path work) {
+        UncheckedIo.run(() -> environment.disk().createDirectories(work.resolve(REQUESTED)));
     }
 
     /**
-     * Has the member restart and reset itself, once its flushed store is in the phase CLEARING. It waits for the peers
-     * first, because they cannot learn the phase from a member of the new incarnation.
+     * Carries out or completes a reset, if one was requested, and deletes the directory {@code work}.
+     *
+     * @param own the bucket of the extension
      */
-    CompletionStage<?> requestAndReopen(Attempt attempt) {
-        var api = attempt.member.api;
-        long index = api.state().appliedIndex();
-        return attempt.await(api.afterFlush())
-                .thenCompose(flushed -> attempt.repeat(() -> attempt.sleep(StandbyTask.MIN_PAUSE)
-                        .thenCompose(slept -> attempt.await(api.statuses()))
-                        .thenApply(peers -> peers.stream()
-                                .anyMatch(peer -> peer.getReachable() && peer.getAppliedIndex() < index))))
-                .thenCompose(known -> {
-                    UncheckedIo.run(() -> environment
-                            .disk()
-                            .createDirectories(workDirectory(config).resolve(REQUESTED)));
-                    attempt.member.opened.reopen().accept("the standby is seeded again");
-                    return new CompletableFuture<>(); // the task ends with the member
-                });
-    }
-
-    void runIfRequested() {
+    public void runIfRequested(Environment environment, Path work, Path walDir, Bucket own, Requester requester)
+            throws IOException {
         var disk = environment.disk();
-        var work = workDirectory(config);
         if (!disk.exists(work)) return;
         var snapDir = work.resolveSibling("snap");
-        UncheckedIo.run("cannot discard the data of the standby", () -> {
-            if (disk.exists(work.resolve(REQUESTED))) {
-                prepare(snapDir);
-                disk.rename(work.resolve(REQUESTED), work.resolve(PREPARED));
-                disk.syncDirectory(work);
-            }
-            if (disk.exists(work.resolve(PREPARED))) {
-                replace(snapDir);
-                replace(config.walDir());
-            }
-            disk.delete(work);
-        });
+        if (disk.exists(work.resolve(REQUESTED))) {
+            prepare(environment, snapDir, walDir, own, requester);
+            disk.rename(work.resolve(REQUESTED), work.resolve(PREPARED));
+            disk.syncDirectory(work);
+        }
+        if (disk.exists(work.resolve(PREPARED))) {
+            replace(environment, snapDir);
+            replace(environment, walDir);
+        }
+        disk.delete(work);
     }
 
-    private void prepare(Path snapDir) throws IOException {
+    private void prepare(Environment environment, Path snapDir, Path walDir, Bucket own, Requester requester)
+            throws IOException {
         var disk = environment.disk();
-        var walDir = config.walDir();
         disk.delete(sibling(snapDir, ".new"));
         disk.delete(sibling(walDir, ".new"));
         var wal = Wal.read(disk, walDir);
@@ -103,20 +104,19 @@ record StoreReset(
                         environment,
                         sibling(snapDir, ".new"),
                         backends.apply(StorageEngine.of(snapDir.resolve(opened.name()))))) {
-            for (var bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY, Bucket.LEASE, StandbyTable.BUCKET))) {
+            for (var bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY, Bucket.LEASE, own))) {
                 try (var records = old.scan(bucket, new byte[0], null)) {
                     while (records.next()) store.put(bucket, records.key(), records.value());
                 }
             }
             store.removeIf(Bucket.META, key -> REVISION_METADATA.stream().anyMatch(name -> Arrays.equals(name, key)));
-            var state = StandbyTable.parse(old.get(StandbyTable.BUCKET, StandbyTable.STATE));
-            if (state.getPhase() != Phase.CLEARING) throw new IOException("its phase is " + state.getPhase());
-            store.put(StandbyTable.BUCKET, StandbyTable.STATE, state.toByteArray());
+            long incarnationId =
+                    requester.prepare(key -> old.get(own, key), (key, value) -> store.put(own, key, value));
             var applied = store.finish();
             WalTail.after(applied.index(), wal).writeTo(environment, sibling(walDir, ".new"), applied, null);
 
             var identity = DiskIdentity.of(environment, walDir);
-            var next = nextIncarnation(identity.incarnation(), state.getClearedIncarnation(), old);
+            var next = nextIncarnation(identity.incarnation(), incarnationId, old);
             identity.withIncarnation(next, environment, walDir);
         }
     }
@@ -128,14 +128,14 @@ record StoreReset(
                 : new Incarnation(id, before.sinceMillis(), before.initialDisks());
     }
 
-    private void replace(Path directory) throws IOException {
+    private static void replace(Environment environment, Path directory) throws IOException {
         var disk = environment.disk();
         if (disk.exists(sibling(directory, ".new"))) {
             if (disk.exists(directory)) disk.rename(directory, sibling(directory, ".old"));
             disk.rename(sibling(directory, ".new"), directory);
             disk.syncDirectory(directory.resolveSibling("."));
         }
-        environment.failpoints().hit("standby-reset-after-rename");
+        environment.failpoints().hit("store-reset-after-rename");
         disk.delete(sibling(directory, ".old"));
     }
 
