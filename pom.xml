@@ -41,6 +41,7 @@
     <module>clients/pekko</module>
     <module>clients/pekko-persistence</module>
     <module>clients/pekko-embedded</module>
+    <module>clients/pekko-grpc</module>
     <module>clients/akka</module>
     <module>clients/examples</module>
     <module>testing/testkit</module>

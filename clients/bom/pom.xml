@@ -47,6 +47,11 @@
       </dependency>
       <dependency>
         <groupId>io.actd</groupId>
+        <artifactId>actd-pekko-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.actd</groupId>
         <artifactId>actd-akka</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -92,6 +92,19 @@
       <artifactId>actd-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- ConsumerIT needs its jar, for which a parallel build must wait. -->
+    <dependency>
+      <groupId>io.actd</groupId>
+      <artifactId>actd-pekko-grpc</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

@@ -11,6 +11,7 @@ import io.actd.testkit.Ports;
 import io.actd.testkit.TestCa;
 import io.actd.testkit.TestSize;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -125,7 +126,20 @@ class ConsumerIT {
         projects.write("pekko" + MAIN, template("Pekko", String.join("", blocks(PEKKO_PAGES, "java"))));
         projects.write("pekko/src/main/resources/application.conf", String.join("", blocks(PEKKO_PAGES, "hocon")));
 
+        createGrpcClient();
+
         mavenOutput = projects.build();
+    }
+
+    private static void createGrpcClient() throws IOException {
+        var page = List.of("docs/reference/pekko-grpc.md");
+        projects.create("grpc", take(blocks(page, "xml"), "actd-pekko-grpc"));
+        projects.write("grpc" + MAIN, template("Grpc", take(blocks(page, "java"), "KVClient")));
+        projects.write(
+                "grpc/src/main/resources/application.conf",
+                take(blocks(page, "hocon"), "members")
+                        .replaceAll("10\\.0\\.0\\.\\d", "127.0.0.1")
+                        .replace("2379", "${port}"));
     }
 
     private static void createOwnStores(Path dir, String nettyBom) throws Exception {
@@ -254,6 +268,13 @@ class ConsumerIT {
     void pekkoExamples_joinAClusterAndKeepState(ActdCluster cluster) throws Exception {
         var output = projects.runMain("pekko", "-Dendpoints=" + cluster.endpoints());
         assertTrue(output.contains("order/1 is open"), output);
+    }
+
+    @Test
+    void grpcExample_seesItsWrite(ActdCluster cluster) throws Exception {
+        var output = projects.runMain(
+                "grpc", "-Dport=" + URI.create(cluster.endpoints()).getPort());
+        assertTrue(output.contains("changed: hello"), output);
     }
 
     /** This project has no provider for SLF4J. */

@@ -74,7 +74,9 @@ class ArchitectureTest {
                 "pekko-persistence",
                 "pekko/persistence",
                 "pekko-embedded",
-                "pekko/embedded");
+                "pekko/embedded",
+                "pekko-grpc",
+                "pekko/grpc");
         for (var module : Repository.MODULES) {
             if (module.equals("testing/fuzzing")) continue; // its tests call package-private parsers
             var name = module.substring(module.indexOf('/') + 1);
