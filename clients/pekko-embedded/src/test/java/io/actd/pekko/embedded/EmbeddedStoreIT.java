@@ -239,7 +239,7 @@ class EmbeddedStoreIT extends EmbeddedStoreTestBase {
     }
 
     private void createStoreAndStopAllNodes() throws IOException {
-        var client = start(9, CLIENT);
+        var client = start(9, CLIENT + "actd { call-timeout = 50s, snapshot.circuit-breaker.call-timeout = 1m }");
         var first = start(1, "");
         var second = start(2, "");
         formCluster(client, first, second);
