@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells from the head of a request how to queue it, and whose memory it uses. Thread-safe. */
 public final class RequestClassifier {
+    /** It must be initialized before {@link #BY_ADDRESS}. */
+    private static final Route OTHER = new Route(Priority.NORMAL, 0);
+
     /** For a port without the API: clients are addresses, and handlers read their own bodies. */
     static final RequestClassifier BY_ADDRESS = new RequestClassifier();
 
@@ -53,8 +56,6 @@ public final class RequestClassifier {
             return isTxn ? Math.clamp(16 * bodyBytes, 24 << 10, 64 << 10) : 0;
         }
     }
-
-    private static final Route OTHER = new Route(Priority.NORMAL, 0);
 
     private final Map<String, Route> routes = new HashMap<>();
     private final Route put;
