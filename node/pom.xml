@@ -29,11 +29,11 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-management_${scala.binary.version}</artifactId>
     </dependency>
-    <!-- It adds itself to an application's Pekko Management, which then cannot start without Pekko Cluster. -->
+    <!-- Its parser reads /cluster/members in the tests. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-management-cluster-http_${scala.binary.version}</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <!-- Reads PEM files, which Java does not; makes self-signed certificates. -->
     <dependency>

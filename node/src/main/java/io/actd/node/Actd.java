@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
  * }</pre>
  *
  * <p>The member logs through SLF4J, installs no signal handlers, never exits the process, and ignores the application's
- * {@code application.conf}. It keeps the JVM running until it has terminated. A failed start releases its threads,
- * ports and files.
+ * {@code application.conf} and its system properties for Pekko. It keeps the JVM running until it has terminated. A
+ * failed start releases its threads, ports and files.
  */
 public final class Actd implements AutoCloseable {
     /**

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * and stops on threads of its own.
  */
 public final class EmbeddedMember {
-    /** The messages of the actor. */
-    public sealed interface Command {}
+    /** The messages of the actor. They and its {@link Status} stay in the JVM, and so have no serializer. */
+    public sealed interface Command extends NoSerializationVerificationNeeded {}
 
     /**
      * Sends the current status, and each later one until the subscriber stops. The subscription outlives a restart of
@@ -56,7 +57,7 @@ public final class EmbeddedMember {
      * @param clientUrls such as {@code http://127.0.0.1:2379}; empty before {@link Phase#SERVING}. Port 0 picks another
      *     port at each restart
      */
-    public record Status(Phase phase, List<String> clientUrls) {}
+    public record Status(Phase phase, List<String> clientUrls) implements NoSerializationVerificationNeeded {}
 
     /** The member cannot start or continue. Its data is in the same state as after a crash. */
     public static final class MemberFailedException extends RuntimeException {

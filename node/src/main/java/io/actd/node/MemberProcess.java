@@ -47,6 +47,11 @@ final class MemberProcess implements HostProcess {
     }
 
     @Override
+    public boolean ownsSystemProperties() {
+        return true;
+    }
+
+    @Override
     public void beforeServing(Runnable stop) {
         Signals.handle(stop);
     }

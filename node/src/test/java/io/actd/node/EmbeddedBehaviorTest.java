@@ -32,10 +32,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member as an actor of an application. */
+/** A member as an actor of an application that verifies the serialization of its messages. */
 class EmbeddedBehaviorTest {
-    private final ActorTestKit kit =
-            ActorTestKit.create(ConfigFactory.parseString("pekko.actor.testkit.typed.timefactor = 30"));
+    private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString("""
+            pekko.actor {
+              testkit.typed.timefactor = 30
+              serialize-messages = on
+              serialize-creators = on
+              # What these tests send to their own probes.
+              no-serialization-verification-needed-class-prefix = [
+                "org.apache.pekko.", "java.util.", "io.actd.node.EmbeddedMember$MemberFailedException"
+              ]
+            }
+            """));
     private final TestProbe<EmbeddedMember.Status> statuses = kit.createTestProbe();
     private final int peerPort = Ports.free();
     private Map<String, String> flags;

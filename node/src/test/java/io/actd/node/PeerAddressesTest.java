@@ -112,9 +112,9 @@ class PeerAddressesTest {
     }
 
     private void awaitInPekkoCluster(String management, int member) throws Exception {
-        await(() -> get(management + "/cluster/members")
+        await(() -> get(management + "/cluster/members/actd@127.0.0.1:" + ports[member])
                 .body()
-                .contains("\"node\":\"pekko://actd@127.0.0.1:" + ports[member]));
+                .matches(".*\"gossip\":\"(Joining|WeaklyUp|Up)\".*"));
     }
 
     private static HttpResponse<String> get(String url) throws Exception {
@@ -183,9 +183,10 @@ class PeerAddressesTest {
             add(1, url("http", 1), 0);
             put(1);
             assertEquals(200, get(management + "/alive").statusCode());
-            assertEquals(503, get(management + "/cluster/members").statusCode());
+            await(() -> get(management + "/cluster/members").body().contains("gossipError"));
         }
         awaitInPekkoCluster(management, 1);
+        assertFalse(get(management + "/cluster/members").body().contains("gossipError"));
     }
 
     @Test

@@ -178,7 +178,7 @@ public final class ConfigValidator {
         log.warn("{}; only TLS 1.3 is enabled", problem);
     }
 
-    /** Requires a certificate and a key, or {@code --auto-tls}, if a client or metrics URL uses TLS (V14). */
+    /** Requires a certificate and a key, or {@code --auto-tls}, if a URL other than a peer URL uses TLS (V14). */
     private void checkCertificates() throws ConfigException {
         var complete = !settings.text("cert-file").isEmpty()
                 && !settings.text("key-file").isEmpty();
@@ -191,10 +191,12 @@ public final class ConfigValidator {
                 }
             }
         }
-        for (var url : settings.urls("listen-metrics-urls")) {
-            if (url.secure()) {
-                throw new ConfigException("client TLS key/cert (--cert-file, --key-file) must be provided for metrics "
-                        + "secure url " + url);
+        for (var kind : List.of("metrics", "management")) {
+            for (var url : settings.urls("listen-" + kind + "-urls")) {
+                if (url.secure()) {
+                    throw new ConfigException("client TLS key/cert (--cert-file, --key-file) must be provided for "
+                            + kind + " secure url " + url);
+                }
             }
         }
     }
@@ -298,14 +300,6 @@ public final class ConfigValidator {
         for (var flag : settings.changedFlags()) {
             if (flag.support() == Flag.Support.REJECTED) {
                 throw new ConfigException("--" + flag.name() + " is not supported yet");
-            }
-        }
-        for (var url : settings.urls("listen-management-urls")) {
-            if (url.secure()) {
-                throw new ConfigException("--listen-management-urls " + url + ": TLS is not supported yet");
-            }
-            if (url.unix()) {
-                throw new ConfigException("--listen-management-urls " + url + ": unix sockets are not supported yet");
             }
         }
     }

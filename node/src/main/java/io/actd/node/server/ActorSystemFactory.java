@@ -34,7 +34,7 @@ import org.apache.pekko.management.javadsl.ReadinessCheckSetup;
 record ActorSystemFactory(
         NodeConfig config, HostProcess host, PeerTls tls, Supplier<CompletionStage<Boolean>> readiness) {
     /** The name of every member's actor system, which is part of its address. */
-    private static final String SYSTEM_NAME = "actd";
+    static final String SYSTEM_NAME = "actd";
 
     private static final String DEFAULT_PEER_URL = "http://localhost:2380";
 
@@ -98,12 +98,14 @@ record ActorSystemFactory(
     private static ActorSystemSetup bootstrap(Config overrides, HostProcess host) {
         var classes = host.classLoader().orElseGet(ActorSystemFactory.class::getClassLoader);
         // With a class loader other than Pekko's, every reference.conf would be parsed twice.
+        var pekkosReference = ConfigFactory.defaultReference(classes);
         var settings = overrides
                 .withFallback(ConfigFactory.parseResources(ActorSystemFactory.class, "actd.conf"))
-                .withFallback(ConfigFactory.defaultReference(classes))
+                .withFallback(host.ownsSystemProperties() ? pekkosReference : SystemProperties.reference())
                 .resolve();
+        var isolated = SystemProperties.isolate(settings, pekkosReference);
         return ActorSystemSetup.create(
-                BootstrapSetup.create(Optional.of(classes), Optional.of(settings), Optional.empty()));
+                BootstrapSetup.create(Optional.of(classes), Optional.of(isolated), Optional.empty()));
     }
 
     private ActorSystemSetup setup(Config peers) {

@@ -49,7 +49,6 @@ final class ClassPath {
         checkNetty();
         var rocksDbUser = rocksDbUser(config);
         if (rocksDbUser.isPresent()) Library.ROCKSDB.require(rocksDbUser.get());
-        if (!config.urls().management().isEmpty()) Library.CLUSTER_HTTP.require("--listen-management-urls");
     }
 
     private static void checkNetty() throws StartupException {

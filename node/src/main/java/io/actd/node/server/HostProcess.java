@@ -1,16 +1,23 @@
 package io.actd.node.server;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.actd.actors.peer.PeerNetwork;
 import io.actd.persistence.environment.Clock;
 import java.util.Optional;
 
 /** The process that hosts a member: {@code bin/actd}, or an application that embeds it. */
 public interface HostProcess {
-    /** Returns Pekko settings that override the member's defaults. */
+    /**
+     * Returns Pekko settings that override the member's defaults. By default, these are the system properties that
+     * begin with {@code actd.member.}, without that prefix.
+     */
     default Config overrides() {
-        return ConfigFactory.empty();
+        return SystemProperties.forMember();
+    }
+
+    /** Returns whether all system properties are meant for the member, and none for an application. */
+    default boolean ownsSystemProperties() {
+        return false;
     }
 
     /**

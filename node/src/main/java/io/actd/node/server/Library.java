@@ -2,12 +2,7 @@ package io.actd.node.server;
 
 /** A library that only some members need, and that an application which embeds a member may have to add. */
 enum Library {
-    ROCKSDB("org.rocksdb", "rocksdbjni", "11.14.0", "org.rocksdb.RocksDB"),
-    CLUSTER_HTTP(
-            "org.apache.pekko",
-            "pekko-management-cluster-http_2.13",
-            "1.1.1",
-            "org.apache.pekko.management.cluster.javadsl.ClusterHttpManagementRoutes");
+    ROCKSDB("org.rocksdb", "rocksdbjni", "11.14.0", "org.rocksdb.RocksDB");
 
     private final String group;
     private final String artifact;

@@ -15,6 +15,7 @@ import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.config.ApiExtensions;
 import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.http.PageGuard;
+import io.actd.grpc.http.PortGuard;
 import io.actd.grpc.transport.ClientPort;
 import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.grpc.transport.StatusGate;
@@ -36,16 +37,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +57,8 @@ final class Listeners {
     /** The grace period for requests on the metrics and management ports. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
-    /** The metrics ports get the memory budgets of a heap of this size. */
-    private static final long METRICS_HEAP_BYTES = 32 << 20;
+    /** The metrics ports get the memory budgets of a heap of this size, and so do the management ports. */
+    private static final long HTTP_HEAP_BYTES = 32 << 20;
 
     private final ActorSystem<?> system;
     private final NodeConfig config;
@@ -71,6 +72,9 @@ final class Listeners {
     private final List<Supplier<CompletionStage<?>>> stops = new CopyOnWriteArrayList<>();
     /** Null until {@link #bindMember} is called. */
     private volatile @Nullable HttpEndpoints endpoints;
+
+    /** Null without a management URL. */
+    private volatile @Nullable ManagementRoutes management;
 
     private volatile boolean clientsOpen;
 
@@ -95,43 +99,43 @@ final class Listeners {
      * @param waitReason the reason that {@code /health} reports until {@link #bindMember} is called
      */
     void openMetrics(Supplier<String> waitReason) throws StartupException {
-        var handler = new MetricsHandler(system, pageGuard(), () -> endpoints, waitReason);
+        var pages = new PageGuard(apiConfig.httpAccess().originPolicy());
+        openHttp(config.urls().metrics(), new MetricsHandler(system, pages, () -> endpoints, waitReason));
+    }
+
+    /** Opens the ports of Pekko Management, if any. */
+    void openManagement() throws StartupException {
+        if (config.urls().management().isEmpty()) return;
+        var routes = new ManagementRoutes(system, new PortGuard(apiConfig));
+        management = routes;
+        openHttp(config.urls().management(), routes);
+    }
+
+    /** Opens ports without the API, which have the TLS settings and the limits of the client ports. */
+    private void openHttp(List<Url> urls, Function<HttpRequest, CompletionStage<HttpResponse>> handler)
+            throws StartupException {
         var limits = new LimitReporter(metrics.api(), Clock.system());
         // Separate budgets, so that an overloaded member still responds to probes.
-        var memory = ClientMemory.of(MemoryBudgets.ofHeap(METRICS_HEAP_BYTES));
+        var memory = ClientMemory.of(MemoryBudgets.ofHeap(HTTP_HEAP_BYTES));
         open(
-                config.urls().metrics(),
+                urls,
                 StatusGate.unrestricted(),
                 endpoint -> new ClientPort(
                         endpoint, ClientPort.Handlers.ofHttp(handler), system, apiConfig, memory, limits),
                 port -> stops.add(() -> port.stop(GRACE_PERIOD)));
     }
 
-    /** Opens the ports of Pekko Management, if any. */
-    void openManagement(PekkoCluster cluster) throws StartupException {
-        for (var url : config.urls().management()) {
-            var server = Http.get(system).newServerAt(url.host(), url.portNumber());
-            try {
-                var binding = server.bind(ManagementRoutes.of(system, cluster, pageGuard(), url.portNumber()))
-                        .toCompletableFuture()
-                        .join();
-                stops.add(() -> binding.terminate(GRACE_PERIOD));
-            } catch (CompletionException e) {
-                throw listenFailure(url, e);
-            }
-        }
-    }
-
-    private PageGuard pageGuard() {
-        return new PageGuard(apiConfig.httpAccess().originPolicy());
-    }
-
     /** Returns the request processor of the member, which its health endpoints use from now on. */
-    RequestProcessor bindMember(MemberApi member) {
+    RequestProcessor bindMember(MemberApi member, PekkoCluster gossip) {
         var processor = ApiServer.processor(system, member, apiConfig, metrics.api());
         metrics.bind(config, member, processor);
         endpoints =
                 new HttpEndpoints(processor, apiConfig, metrics.api(), /* gateway= */ null, List.of(), this::isServing);
+        var routes = management;
+        if (routes != null) {
+            var zone = config.member().reconfiguration().zone();
+            routes.bind(processor, new ClusterMembersPage(member, gossip, zone));
+        }
         return processor;
     }
 
@@ -155,7 +159,8 @@ final class Listeners {
     CompletionStage<Boolean> isReady() {
         var current = endpoints;
         if (current == null) return CompletableFuture.completedFuture(false);
-        return current.handle(HttpRequest.GET("/readyz"))
+        // The host whitelist does not apply to https.
+        return current.handle(HttpRequest.GET("https://localhost/readyz"))
                 .thenApply(page -> page.status().isSuccess());
     }
 

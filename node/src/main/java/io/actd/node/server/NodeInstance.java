@@ -153,7 +153,7 @@ final class NodeInstance {
         listeners.openMetrics(this::waitReason); // before anything slow, so that liveness probes pass
         addShutdownTask(CoordinatedShutdown.PhaseServiceStop(), listeners::closeMetrics);
         new EtcdDataDirConverter(config, environment).convertIfNeeded();
-        listeners.openManagement(cluster);
+        listeners.openManagement();
         try {
             extensions.starting(config.withoutIds());
             network.listen(Url.texts(config.urls().peers()), this::peerPages, this::onPeerRequest);
@@ -194,7 +194,7 @@ final class NodeInstance {
 
     /** Prepares the client ports while the member catches up. */
     void onOpened(Member.Opened report, Runnable beforeServing, Consumer<String> reopen) throws IOException {
-        var processor = listeners.bindMember(report.api());
+        var processor = listeners.bindMember(report.api(), cluster);
         var member = new OpenedMember(
                 system,
                 report.config(),

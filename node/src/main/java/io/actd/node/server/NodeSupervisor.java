@@ -25,9 +25,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -45,15 +47,19 @@ import org.slf4j.LoggerFactory;
  * {@code rejoin} say. Beyond their limits, its parent receives the exception.
  */
 public final class NodeSupervisor {
-    /** Gives an actor a thread that no work of an application can occupy. */
-    public static final DispatcherSelector DISPATCHER = DispatcherSelector.fromConfig("actd.supervisor-dispatcher");
+    /**
+     * Gives an actor a thread that no work of an application can occupy, and a mailbox that drops nothing, whatever the
+     * application's default mailbox is.
+     */
+    public static final Props PROPS = DispatcherSelector.fromConfig("actd.supervisor-dispatcher")
+            .withMailboxFromConfig("pekko.actor.mailbox.unbounded-queue-based");
 
     private static final DispatcherSelector LAUNCH_DISPATCHER =
             DispatcherSelector.fromConfig("actd.blocking-dispatcher");
     private static final Logger log = LoggerFactory.getLogger(NodeSupervisor.class);
 
     /** Reports to the parent. */
-    public sealed interface Event extends DeadLetterSuppression {}
+    public sealed interface Event extends DeadLetterSuppression, NoSerializationVerificationNeeded {}
 
     /**
      * The member has entered a phase. After a restart the phases begin anew.
@@ -65,7 +71,7 @@ public final class NodeSupervisor {
     /** The member is not restarted, and the actor stops. */
     public record Ended(NodeExit exit, Throwable cause) implements Event {}
 
-    private sealed interface Command extends DeadLetterSuppression {}
+    private sealed interface Command extends DeadLetterSuppression, NoSerializationVerificationNeeded {}
 
     private record Reported(Member.Report report) implements Command {}
 
@@ -106,7 +112,7 @@ public final class NodeSupervisor {
         var rejoin = Supervision.strategy(system, "rejoin").withLoggingEnabled(false);
         var reopening = Behaviors.supervise(run).onFailure(ReopenException.class, reopen);
         var rejoining = Behaviors.supervise(reopening).onFailure(RejoinException.class, rejoin);
-        var child = parent.spawn(rejoining, "node", DISPATCHER);
+        var child = parent.spawn(rejoining, "node", PROPS);
         parent.watch(child);
         return child;
     }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The TLS contexts and the authentication of a running member.
  *
- * @param clients for {@code https} client and metrics URLs; empty if there are none
+ * @param clients for {@code https} client, metrics and management URLs; empty if there are none
  * @param peers for {@code https} peer URLs; empty if there are none
  * @param auth how clients authenticate
  */
@@ -41,7 +41,7 @@ record Security(Optional<TlsContext> clients, Optional<TlsContext> peers, PeerSe
     /** Loads all files, or generates self-signed certificates in the data directory, which must exist (spec OP-116). */
     static Security open(NodeConfig config) throws StartupException, ConfigException, TlsException {
         var nodeUrls = config.urls();
-        var clientUrls = Stream.of(nodeUrls.clients(), nodeUrls.http(), nodeUrls.metrics())
+        var clientUrls = Stream.of(nodeUrls.clients(), nodeUrls.http(), nodeUrls.metrics(), nodeUrls.management())
                 .flatMap(List::stream)
                 .toList();
         return new Security(

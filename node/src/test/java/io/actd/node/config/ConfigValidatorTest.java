@@ -114,7 +114,8 @@ class ConfigValidatorTest {
                         + " HTTPS scheme",
                 "--listen-metrics-urls=https://127.0.0.1:1|client TLS key/cert (--cert-file,"
                         + " --key-file) must be provided for metrics secure url https://127.0.0.1:1",
-                "--listen-management-urls=https://127.0.0.1:1|--listen-management-urls https://127.0.0.1:1: TLS is not supported yet",
+                "--listen-management-urls=https://127.0.0.1:1|client TLS key/cert (--cert-file,"
+                        + " --key-file) must be provided for management secure url https://127.0.0.1:1",
                 "--service-prefix=/services|--service-prefix must end with a slash (set to \"/services\")",
                 "--listen-dns-urls=http://127.0.0.1:53|--listen-dns-urls http://127.0.0.1:53:"
                         + " expected dns://IP:PORT, udp://IP:PORT or tcp://IP:PORT",

@@ -30,12 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts members without the optional libraries. {@code ConsumerIT} follows the remedies with Maven. */
 class ClassPathTest {
-    private static final Pattern OPTIONAL_JAR = Pattern.compile("(rocksdbjni-|pekko-management-cluster-http_).*");
+    private static final Pattern OPTIONAL_JAR = Pattern.compile("rocksdbjni-.*");
 
     @AutoClose
     private static final URLClassLoader INCOMPLETE = withoutOptionalLibraries();
 
-    private final String unusedUrl = "http://127.0.0.1:" + Ports.free();
     private Map<String, String> flags;
 
     private static URLClassLoader withoutOptionalLibraries() {
@@ -79,21 +78,6 @@ class ClassPathTest {
     }
 
     @Tag("slow")
-    @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "RocksDB would be missed first")
-    @Test
-    void managementUrlsWithoutTheirLibrary_startFailsWithTheRemedy() throws Exception {
-        flags.put("listen-management-urls", unusedUrl);
-        assertEquals("""
-                --listen-management-urls needs a library that is not on the class path: add the dependency \
-                org.apache.pekko:pekko-management-cluster-http_2.13:%1$s
-                Maven: <dependency><groupId>org.apache.pekko</groupId>\
-                <artifactId>pekko-management-cluster-http_2.13</artifactId><version>%1$s</version></dependency>
-                Gradle: implementation("org.apache.pekko:pekko-management-cluster-http_2.13:%1$s")
-                sbt: libraryDependencies += "org.apache.pekko" %% "pekko-management-cluster-http_2.13" %% "%1$s"\
-                """.formatted(Library.CLUSTER_HTTP.version()), refusal());
-    }
-
-    @Tag("slow")
     @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "every store needs RocksDB")
     @Test
     void rocksDbIsMissingForTheFlagOrTheData_startFailsWithTheRemedy() throws Exception {
@@ -112,10 +96,7 @@ class ClassPathTest {
     @Test
     void remedies_nameTheVersionsOfThisBuild() throws IOException {
         var pom = Files.readString(Path.of("../pom.xml"));
-        var versions = Map.of(
-                "netty.version", ClassPath.NETTY_VERSION,
-                "rocksdb.version", Library.ROCKSDB.version(),
-                "pekko.management.version", Library.CLUSTER_HTTP.version());
+        var versions = Map.of("netty.version", ClassPath.NETTY_VERSION, "rocksdb.version", Library.ROCKSDB.version());
         versions.forEach((property, version) -> assertTrue(
                 pom.contains("<" + property + ">" + version + "<"), property + " in pom.xml is not " + version));
     }

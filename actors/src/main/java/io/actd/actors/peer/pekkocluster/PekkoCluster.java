@@ -52,6 +52,7 @@ public final class PekkoCluster implements AutoCloseable {
     private final boolean startsAlone;
     private volatile String nextUrl;
     private volatile @Nullable ActorSystem<?> current;
+    private volatile @Nullable String failure;
     private volatile CompletableFuture<Done> terminated = CompletableFuture.completedFuture(Done.getInstance());
 
     /**
@@ -87,6 +88,19 @@ public final class PekkoCluster implements AutoCloseable {
         return Optional.ofNullable(current);
     }
 
+    /** Returns why the last system could not start; empty if it has started, or if none was needed yet. */
+    public Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    /** Records and logs that a system could not start. */
+    void onStartFailed(Throwable cause) {
+        failure = cause.toString();
+        log.atError()
+                .addKeyValue("error", failure)
+                .log("Pekko Cluster cannot start; Raft is not affected, but this member takes no part in the gossip");
+    }
+
     /** Returns the supervised actor, which blocks. It tells the monitor whenever {@link #current} has changed. */
     @SuppressWarnings("ReferenceEquality")
     Behavior<Discard> behavior(ActorRef<ReachabilityMonitor.Command> monitor) {
@@ -112,12 +126,11 @@ public final class PekkoCluster implements AutoCloseable {
     private ActorSystem<?> createSystem() {
         close();
         try {
-
-            return Objects.requireNonNull(factory).create(nextUrl);
+            var system = Objects.requireNonNull(factory).create(nextUrl);
+            failure = null;
+            return system;
         } catch (Exception | LinkageError e) { // Pekko would treat a LinkageError as fatal for the member
-            log.atWarn()
-                    .addKeyValue("error", e.toString())
-                    .log("the actor system of Pekko Cluster has failed; Raft is not affected");
+            onStartFailed(e);
             throw new IllegalStateException(e);
         }
     }

@@ -18,7 +18,7 @@ import org.apache.pekko.util.Version;
  */
 public final class PekkoConfig {
     /** The prefix of the role that names a node's zone. */
-    static final String ZONE_ROLE = "zone-";
+    public static final String ZONE_ROLE = "zone-";
 
     private static final String ARTERY = "pekko.remote.artery.";
     private static final String HAS_TLS = "actd.peer.artery-tls";
@@ -70,9 +70,8 @@ public final class PekkoConfig {
      * @param release the version of actd, such as {@code 1.0.0} or {@code 1.0.0-rc.1}
      */
     public static Config attributes(String zone, String release) {
-        // Pekko would reject a list if an embedding application runs with -Dpekko.cluster.roles.0.
-        var roles =
-                ConfigFactory.parseMap(zone.isEmpty() ? Map.of() : Map.of("pekko.cluster.roles.0", ZONE_ROLE + zone));
+        var roles = ConfigFactory.parseMap(
+                Map.of("pekko.cluster.roles", zone.isEmpty() ? List.of() : List.of(ZONE_ROLE + zone)));
         // Pekko 1.7.0 rejects a dot in the pre-release part.
         var parts = release.replaceFirst("\\+.*", "").split("-", 2);
         var version = parts.length == 1 ? parts[0] : parts[0] + "-" + parts[1].replace('.', '-');
@@ -94,8 +93,7 @@ public final class PekkoConfig {
                 Map.entry("pekko.actor.provider", "local"),
                 Map.entry("pekko.extensions", List.of()),
                 // Leaves out the serializers, which load hundreds of classes.
-                Map.entry("pekko.library-extensions", List.of("org.apache.pekko.stream.SystemMaterializer$")),
-                Map.entry("pekko.management.http.routes.cluster-management", ""));
+                Map.entry("pekko.library-extensions", List.of("org.apache.pekko.stream.SystemMaterializer$")));
         return ConfigFactory.parseMap(local).withFallback(defaults());
     }
 

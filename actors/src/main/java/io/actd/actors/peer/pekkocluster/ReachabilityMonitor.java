@@ -195,6 +195,7 @@ public final class ReachabilityMonitor extends AbstractTimerBehavior<Reachabilit
         try {
             node = new PekkoNode(system, event -> self.tell(new Observed(system, event)));
         } catch (RuntimeException | LinkageError e) {
+            pekko.onStartFailed(e);
             discard(system, e.toString());
         }
     }

@@ -3,7 +3,6 @@ package io.actd.actors.peer.pekkocluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.typesafe.config.ConfigFactory;
 import io.actd.actors.peer.PeerUrl;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -73,14 +72,5 @@ class PekkoConfigTest {
                         ascending.get(i) + ", " + ascending.get(j));
             }
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"'', backend", "eu-1.a, zone-eu-1.a"})
-    void applicationSetsARoleAsASystemProperty_passesPekkosValidation(String zone, String role) {
-        var reference = ConfigFactory.parseString("pekko.cluster.roles.0 = backend");
-        var config = PekkoConfig.attributes(zone, "1.0.0").withFallback(reference);
-        config.checkValid(reference, "pekko");
-        assertEquals(List.of(role), config.getStringList("pekko.cluster.roles"));
     }
 }

@@ -92,7 +92,7 @@ public final class EmbeddedStore implements ExtensionIdProvider {
             this.discovery = new MemberDiscovery(settings, cluster, shared.store());
             boolean hasRole = self.hasRole(settings.role());
             this.member = hasRole ? new NodeMember(settings.flags(self.address()), discovery) : null;
-            system.systemActorOf(discovery.subscriber(), "actd-discovery", NodeSupervisor.DISPATCHER);
+            system.systemActorOf(discovery.subscriber(), "actd-discovery", NodeSupervisor.PROPS);
             addShutdownTasks(CoordinatedShutdown.get(system), self.address());
             // Its reads also keep the client at a reachable member, for the moment when the resolver needs its lease.
             available.thenRun(shared::shutDownOnRestore);

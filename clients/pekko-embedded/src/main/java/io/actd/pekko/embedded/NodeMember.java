@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -25,7 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The member of this node. If it fails, the node shuts down, as a standalone member exits. Thread-safe. */
 final class NodeMember {
-    private record Stop() implements DeadLetterSuppression {}
+    private record Stop() implements DeadLetterSuppression, NoSerializationVerificationNeeded {}
 
     private final CompletableFuture<Done> stopped = new CompletableFuture<>();
     private final CompletableFuture<ActorRef<Stop>> parent = new CompletableFuture<>();
@@ -48,13 +49,13 @@ final class NodeMember {
 
     /** Starts the member. It may fail at once, so add all shutdown tasks first. */
     void start(ActorSystem<?> system) {
-        parent.complete(system.systemActorOf(parentBehavior(), "actd", NodeSupervisor.DISPATCHER));
+        parent.complete(system.systemActorOf(parentBehavior(), "actd", NodeSupervisor.PROPS));
     }
 
     private Behavior<Stop> parentBehavior() {
         return Behaviors.setup(context -> {
             context.setLoggerName(NodeMember.class);
-            var child = context.spawn(member, "member", NodeSupervisor.DISPATCHER);
+            var child = context.spawn(member, "member", NodeSupervisor.PROPS);
             context.watch(child);
             return Behaviors.receive(Stop.class)
                     .onAnyMessage(stop -> {
