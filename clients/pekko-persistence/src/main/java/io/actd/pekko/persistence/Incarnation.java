@@ -2,13 +2,14 @@ package io.actd.pekko.persistence;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.actd.client.Condition;
 import io.actd.pekko.ActdStore;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorContext;
@@ -29,15 +30,12 @@ final class Incarnation {
     private static final AbstractExtensionId<Registry> REGISTRY = new AbstractExtensionId<>() {
         @Override
         public Registry createExtension(ExtendedActorSystem system) {
-            return new Registry(Caffeine.newBuilder()
-                    .weakKeys()
-                    .<ActorRef, Incarnation>build()
-                    .asMap());
+            return new Registry(Collections.synchronizedMap(new WeakHashMap<>()));
         }
     };
 
     /** A request in a plugin's mailbox refers to its sender, so the entry outlives an actor that has stopped. */
-    private record Registry(ConcurrentMap<ActorRef, Incarnation> actors) implements Extension {}
+    private record Registry(Map<ActorRef, Incarnation> actors) implements Extension {}
 
     private final String id;
     private final @Nullable ActdStore journal;

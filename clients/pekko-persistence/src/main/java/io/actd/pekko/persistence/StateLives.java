@@ -1,9 +1,8 @@
 package io.actd.pekko.persistence;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.actd.client.KeyValue;
 import java.util.ConcurrentModificationException;
+import java.util.LinkedHashMap;
 
 /**
  * Remembers when the key of each durable state that this node has read or written was created. A key that was created
@@ -16,20 +15,31 @@ final class StateLives {
 
     private static final int BYTES_PER_ENTRY = 160;
 
-    private final Cache<String, Long> createRevisions = Caffeine.newBuilder()
-            .maximumWeight(MAX_BYTES)
-            .<String, Long>weigher((id, revision) -> BYTES_PER_ENTRY + Character.BYTES * id.length())
-            .build();
+    /** The least recently used comes first. */
+    private final LinkedHashMap<String, Long> createRevisions = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long bytes;
 
     /** @param createRevision 0 if the key does not exist */
-    void seen(String id, long createRevision) {
-        if (createRevision == 0) createRevisions.invalidate(id);
-        else createRevisions.put(id, createRevision);
+    synchronized void seen(String id, long createRevision) {
+        forget(id);
+        if (createRevision == 0) return;
+        createRevisions.put(id, createRevision);
+        bytes += bytesOf(id);
+        while (bytes > MAX_BYTES) forget(createRevisions.keySet().iterator().next());
+    }
+
+    private void forget(String id) {
+        if (createRevisions.remove(id) != null) bytes -= bytesOf(id);
+    }
+
+    private static long bytesOf(String id) {
+        return BYTES_PER_ENTRY + (long) Character.BYTES * id.length();
     }
 
     /** Throws if the key is not the one that this node has last seen. */
-    void requireSame(String id, KeyValue stored) {
-        var seen = createRevisions.getIfPresent(id);
+    synchronized void requireSame(String id, KeyValue stored) {
+        var seen = createRevisions.get(id);
         if (seen != null && seen != stored.createRevision()) {
             throw new ConcurrentModificationException(id + " was deleted, and another writer has created it again");
         }
