@@ -47,7 +47,7 @@ final class Login implements TokenSource {
     private CompletableFuture<String> authenticate() {
         var token = new CompletableFuture<String>();
         var options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
-        var call = new RetryingCall<>(channel, AuthGrpc.getAuthenticateMethod(), options, null);
+        var call = channel.newCall(AuthGrpc.getAuthenticateMethod(), options);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override

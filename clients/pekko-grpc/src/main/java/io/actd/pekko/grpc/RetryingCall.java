@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call that starts again if a member rejects its token, or refuses it in favor of another member. In both cases the
  * member has not executed it. The retry policies of gRPC cannot do this: they see only the code, and UNAVAILABLE also
- * ends a write whose outcome is unknown.
+ * ends a write whose outcome is unknown. A refusal arrives here only if the response has begun. Before that, the member
+ * sends REFUSED_STREAM, and gRPC itself repeats the call.
  *
  * <p>The listener sees one call, and all attempts share its deadline. All state is confined to {@link #serial}.
  */

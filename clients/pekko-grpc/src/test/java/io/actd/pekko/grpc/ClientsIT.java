@@ -22,6 +22,8 @@ import io.actd.protocol.api.ClusterClient;
 import io.actd.protocol.api.KVClient;
 import io.actd.protocol.api.LeaseClient;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.MaintenanceClient;
 import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.api.StatusRequest;
@@ -40,6 +42,7 @@ import io.actd.testkit.Polling;
 import io.grpc.Status;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -176,6 +179,26 @@ class ClientsIT {
         awaitResponsesOf(3);
         follower(cluster).partition();
         for (int i = 0; i < 6; i++) assertEquals(1, await(kv.range(get("cut"))).getCount());
+    }
+
+    @Test
+    void memberIsCutOff_openKeepAliveStreamMovesToAnother(ActdCluster cluster) {
+        var renewal = keepAlive(grant());
+        awaitResponsesOf(3);
+        var leases = LeaseClient.create(channel, system);
+        var streams = new HashMap<Long, Calls.Stream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>>();
+        for (int i = 0; i < 3; i++) {
+            var stream = Calls.openKeepAlive(leases, system);
+            streams.put(stream.ask(renewal).getHeader().getMemberId(), stream);
+        }
+        assertEquals(3, streams.size());
+
+        follower(cluster).partition();
+
+        for (var stream : streams.values()) {
+            assertEquals(600, stream.ask(renewal).getTTL());
+            stream.close();
+        }
     }
 
     @Test
