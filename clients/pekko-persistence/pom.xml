@@ -76,6 +76,19 @@
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-testkit_${scala.binary.version}</artifactId>
+      <version>${pekko.projection.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- The testkit asks for an older version of this one. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-stream-testkit_${scala.binary.version}</artifactId>
+      <version>${pekko.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId>
       <scope>test</scope>
     </dependency>

@@ -21,6 +21,7 @@ package io.actd.protocol;
  * projection-status/NAME/KEY  its state and its lag in seconds, and an error on a second line;
  *                             attached to a lease
  * projection-paused/NAME      exists while the projection is paused
+ * projection-paused/NAME/KEY  exists while the worker with that ProjectionId is paused
  * cluster/NAME/id             the UUID of a cluster
  * cluster/NAME/nodes/ADDRESS  a node of that cluster; attached to a lease
  * lease/NAME, loan/NAME       the keys of an ActdLease

@@ -65,6 +65,7 @@ class AkkaIT {
             akka.setDurableState(1, contents("akka"));
             akka.startProjection();
             assertProjected(store, "a", "b", "c");
+            assertEquals("cart|1 3", akka.managedOffset());
         }
         try (var pekko = new PekkoApplication(cluster.endpoints(), "")) {
             assertEquals(List.of(contents("a", "b"), new Added("c")), pekko.recovered());

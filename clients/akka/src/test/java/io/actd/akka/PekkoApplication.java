@@ -7,6 +7,7 @@ import io.actd.pekko.ActdStore;
 import io.actd.pekko.ClusterJoin;
 import io.actd.pekko.persistence.ActdProjection;
 import io.actd.pekko.persistence.ActdReadJournal;
+import io.actd.pekko.persistence.SliceOffset;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -32,6 +33,7 @@ import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.apache.pekko.projection.javadsl.ProjectionManagement;
 import org.apache.pekko.stream.javadsl.Sink;
 
 /**
@@ -152,6 +154,16 @@ final class PekkoApplication implements AutoCloseable {
                                     "items",
                                     Bytes.of(earlier + envelope.event().item() + "@" + envelope.slice() + " "));
                         }));
+    }
+
+    /** The persistence ID and the sequence number in the offset that Pekko's management reports. */
+    String managedOffset() {
+        var offset = ProjectionManagement.get(Adapter.toTyped(system))
+                .<SliceOffset>getOffset(ProjectionId.of("items", "all"))
+                .toCompletableFuture()
+                .join()
+                .orElseThrow();
+        return offset.persistenceId() + " " + offset.sequenceNr();
     }
 
     void setDurableState(long revision, Cart.Contents state) {

@@ -185,7 +185,8 @@ class SupportedVersionsIT {
                         "copied: paid",
                         "offset: :1:order|2",
                         "receipt: tea",
-                        "parcel: tea, milk, tea"),
+                        "parcel: tea, milk, tea",
+                        "invoice: tea"),
                 results(output),
                 output);
     }

@@ -4,20 +4,20 @@ import io.actd.client.AsyncStore;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.pekko.ActdStore;
-import io.actd.pekko.persistence.ProjectionDefinition.AsyncHandler;
-import io.actd.pekko.persistence.ProjectionDefinition.Mode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import scala.Function0;
@@ -32,8 +32,8 @@ import scala.collection.immutable.Seq;
  *
  * <p>All methods throw an {@link IllegalArgumentException} if the name of the projection contains a slash.
  *
- * <p>This class requires {@code pekko-projection-core}. It returns a behavior instead of a {@code Projection}, because
- * the methods that run a {@code Projection} are internal to Pekko.
+ * <p>This class requires {@code pekko-projection-core}. Its behaviors respond to {@code ProjectionManagement}. To get a
+ * {@code Projection} instead, or to process the envelopes with a flow, use {@link ProjectionBuilder}.
  */
 public final class ActdProjection {
     /**
@@ -73,9 +73,7 @@ public final class ActdProjection {
     /** Like {@link #exactlyOnce(ProjectionId, SourceProvider, Handler)}, with a recovery strategy or an observer. */
     public static <E> Behavior<Void> exactlyOnce(
             ProjectionId id, SourceProvider<Offset, E> source, Handler<E> handler, ProjectionOptions<E> options) {
-        var async = new TransactionHandler<E, E>(handler, single -> single.get(0));
-        return ProjectionWorker.create(
-                new ProjectionDefinition<E>(id, source, () -> async, Mode.EXACTLY_ONCE, options));
+        return behavior(ProjectionDefinition.exactlyOnce(id, source, handler, options));
     }
 
     /**
@@ -84,7 +82,8 @@ public final class ActdProjection {
      * {@code pekko.projection.at-least-once} specifies. After a crash, or while two instances run, the envelopes since
      * the saved offset are processed again.
      *
-     * @param handlers creates a handler at each start and restart; an {@code ActorHandler} is not supported
+     * @param handlers creates a handler at each start and restart. The actor of an {@code ActorHandler} runs as long as
+     *     that handler.
      */
     public static <E> Behavior<Void> atLeastOnce(
             ProjectionId id,
@@ -99,8 +98,7 @@ public final class ActdProjection {
             SourceProvider<Offset, E> source,
             Supplier<? extends org.apache.pekko.projection.javadsl.Handler<E>> handlers,
             ProjectionOptions<E> options) {
-        Supplier<AsyncHandler<E>> async = () -> new PekkoHandler<E, E>(handlers.get(), single -> single.get(0));
-        return ProjectionWorker.create(new ProjectionDefinition<E>(id, source, async, Mode.AT_LEAST_ONCE, options));
+        return behavior(ProjectionDefinition.atLeastOnce(id, source, handlers, options));
     }
 
     /**
@@ -119,8 +117,7 @@ public final class ActdProjection {
     /** Like {@link #groupedWithin(ProjectionId, SourceProvider, Handler)}, with options. */
     public static <E> Behavior<Void> groupedWithin(
             ProjectionId id, SourceProvider<Offset, E> source, Handler<List<E>> handler, ProjectionOptions<E> options) {
-        var async = new TransactionHandler<E, List<E>>(handler, List::copyOf);
-        return ProjectionWorker.create(new ProjectionDefinition<E>(id, source, () -> async, Mode.GROUPED, options));
+        return behavior(ProjectionDefinition.groupedWithin(id, source, handler, options));
     }
 
     /**
@@ -143,8 +140,7 @@ public final class ActdProjection {
             SourceProvider<Offset, E> source,
             Supplier<? extends org.apache.pekko.projection.javadsl.Handler<List<E>>> handlers,
             ProjectionOptions<E> options) {
-        Supplier<AsyncHandler<E>> async = () -> new PekkoHandler<E, List<E>>(handlers.get(), List::copyOf);
-        return ProjectionWorker.create(new ProjectionDefinition<E>(id, source, async, Mode.GROUPED, options));
+        return behavior(ProjectionDefinition.groupedWithinAsync(id, source, handlers, options));
     }
 
     /** {@link #exactlyOnce(ProjectionId, SourceProvider, Handler)} for Scala. */
@@ -179,10 +175,7 @@ public final class ActdProjection {
             Function0<org.apache.pekko.projection.scaladsl.Handler<E>> handlers,
             ProjectionOptions<E> options) {
         return atLeastOnce(
-                id,
-                ScalaProjectionAdapters.source(source),
-                () -> ScalaProjectionAdapters.<E, E>handler(handlers.apply(), envelope -> envelope),
-                options);
+                id, ScalaProjectionAdapters.source(source), ScalaProjectionAdapters.handlers(handlers), options);
     }
 
     /** {@link #groupedWithin(ProjectionId, SourceProvider, Handler)} for Scala. */
@@ -200,10 +193,7 @@ public final class ActdProjection {
             Handler<Seq<E>> handler,
             ProjectionOptions<E> options) {
         return groupedWithin(
-                id,
-                ScalaProjectionAdapters.source(source),
-                (transaction, group) -> handler.process(transaction, ScalaProjectionAdapters.toSeq(group)),
-                options);
+                id, ScalaProjectionAdapters.source(source), ScalaProjectionAdapters.groupHandler(handler), options);
     }
 
     /** {@link #groupedWithinAsync(ProjectionId, SourceProvider, Supplier)} for Scala. */
@@ -221,11 +211,7 @@ public final class ActdProjection {
             Function0<org.apache.pekko.projection.scaladsl.Handler<Seq<E>>> handlers,
             ProjectionOptions<E> options) {
         return groupedWithinAsync(
-                id,
-                ScalaProjectionAdapters.source(source),
-                () -> ScalaProjectionAdapters.<List<E>, Seq<E>>handler(
-                        handlers.apply(), ScalaProjectionAdapters::toSeq),
-                options);
+                id, ScalaProjectionAdapters.source(source), ScalaProjectionAdapters.groupHandlers(handlers), options);
     }
 
     /**
@@ -236,7 +222,7 @@ public final class ActdProjection {
     public static CompletionStage<Optional<Offset>> readOffset(ClassicActorSystemProvider system, ProjectionId id) {
         return store(system)
                 .get(ProjectionKeys.of(system, id.name()).offsetPrefix() + id.key())
-                .thenApply(stored -> stored.map(OffsetStore::parse));
+                .thenApply(stored -> stored.flatMap(OffsetText::parse));
     }
 
     /**
@@ -249,10 +235,13 @@ public final class ActdProjection {
                 .thenApply(stored -> Done.getInstance());
     }
 
-    /** Ends a {@link #pause}, if there is one. */
+    /** Ends a {@link #pause}, and the pauses of single workers by {@code ProjectionManagement}. */
     public static CompletionStage<Done> resume(ClassicActorSystemProvider system, String name) {
+        var keys = ProjectionKeys.of(system, name);
         return store(system)
-                .delete(Op.delete(ProjectionKeys.of(system, name).paused()))
+                .when()
+                .then(Op.delete(keys.paused()), Op.delete(Keys.prefix(keys.pausedWorkerPrefix())))
+                .commit()
                 .thenApply(deleted -> Done.getInstance());
     }
 
@@ -295,32 +284,18 @@ public final class ActdProjection {
         return ActdStore.get(system).store().async();
     }
 
-    /** @param argument converts the envelopes of a call to what the handler takes */
-    private record TransactionHandler<E, A>(Handler<A> handler, Function<List<E>, A> argument)
-            implements AsyncHandler<E> {
-        @Override
-        public CompletionStage<Done> process(ProjectionTransaction transaction, List<E> envelopes) {
-            handler.process(transaction, argument.apply(envelopes));
-            return CompletableFuture.completedFuture(Done.getInstance());
-        }
-    }
-
-    private record PekkoHandler<E, A>(
-            org.apache.pekko.projection.javadsl.Handler<A> handler, Function<List<E>, A> argument)
-            implements AsyncHandler<E> {
-        @Override
-        public CompletionStage<Done> process(ProjectionTransaction transaction, List<E> envelopes) throws Exception {
-            return handler.process(argument.apply(envelopes));
-        }
-
-        @Override
-        public CompletionStage<Done> start() {
-            return handler.start();
-        }
-
-        @Override
-        public CompletionStage<Done> stop() {
-            return handler.stop();
-        }
+    /** Unlike {@code ProjectionBehavior}, it stops when it is out of restarts, so that its supervisor notices. */
+    private static <E> Behavior<Void> behavior(ProjectionDefinition<E> definition) {
+        ProjectionSpi.checkVersion();
+        return Behaviors.setup(context -> {
+            var outOfRestarts = new CompletableFuture<Done>();
+            var projection = new ProjectionSpi<>(definition, () -> outOfRestarts.complete(Done.getInstance()));
+            var child = context.spawn(ProjectionBehavior.create(projection), "projection");
+            outOfRestarts.thenRun(() -> child.tell(ProjectionBehavior.stopMessage()));
+            context.watch(child);
+            return Behaviors.receive(Void.class)
+                    .onSignal(Terminated.class, signal -> Behaviors.stopped())
+                    .build();
+        });
     }
 }

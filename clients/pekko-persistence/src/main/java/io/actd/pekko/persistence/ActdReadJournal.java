@@ -50,6 +50,10 @@ import scala.jdk.javaapi.CollectionConverters;
  * query returns events that were deleted before it started, or depends on history that the store has compacted. A
  * stream fails with a {@link StoreException} if a read fails; restart it from the last offset.
  *
+ * <p>The queries by tag and by slices also accept a {@code TimestampOffset}. They then start at the first event, in the
+ * order of commits, that was written at or after that time, and omit the events that the offset has seen. To find that
+ * event, they read all earlier ones. The offsets of the results are the usual ones.
+ *
  * <p>With Pekko 1.2 or newer, the instance is also a {@code CurrentLastSequenceNumberByPersistenceIdQuery}.
  */
 public class ActdReadJournal
@@ -74,6 +78,7 @@ public class ActdReadJournal
     private final EventAdapters adapters;
     private final EventLoader loader;
     private final SliceQueries slices;
+    private final TimeQueries times;
 
     ActdReadJournal(ExtendedActorSystem system, ActdStore shared, EventAdapters adapters) {
         var store = shared.store().async();
@@ -84,6 +89,7 @@ public class ActdReadJournal
         this.adapters = adapters;
         this.loader = new EventLoader(store, keys, SerializationExtension.get(system));
         this.slices = new SliceQueries(keys, feed, loader, Persistence.get(system), this::adapt);
+        this.times = new TimeQueries(store, Keys.key(keys.journals().from()));
     }
 
     /**
@@ -175,20 +181,24 @@ public class ActdReadJournal
      * The events with that tag after an offset, in the order of their commits. An event's offset is a {@link Sequence}:
      * the store's revision times 1,000,000, plus the event's position among those of that tag and revision.
      *
-     * @param offset exclusive; {@link Offset#noOffset} for all events
+     * @param offset exclusive; a {@code Sequence}, a {@code TimestampOffset}, or {@link Offset#noOffset} for all events
      * @throws IllegalArgumentException if the offset is of another type
      */
     @Override
     public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
-        long after = KeyFeed.value(offset);
-        return tagged(feed.current(Keys.prefix(keys.tagIndex(tag)), TagOffset.revision(after) - 1), tag, after);
+        return times.eventsByTag(offset, start -> {
+            long after = KeyFeed.value(start);
+            return tagged(feed.current(Keys.prefix(keys.tagIndex(tag)), TagOffset.revision(after) - 1), tag, after);
+        });
     }
 
     /** {@link #currentEventsByTag}, followed by new events. */
     @Override
     public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
-        long after = KeyFeed.value(offset);
-        return tagged(feed.live(Keys.prefix(keys.tagIndex(tag)), TagOffset.revision(after) - 1), tag, after);
+        return times.eventsByTag(offset, start -> {
+            long after = KeyFeed.value(start);
+            return tagged(feed.live(Keys.prefix(keys.tagIndex(tag)), TagOffset.revision(after) - 1), tag, after);
+        });
     }
 
     private Source<EventEnvelope, NotUsed> tagged(Source<KeyValue, NotUsed> index, String tag, long after) {
@@ -231,22 +241,22 @@ public class ActdReadJournal
      * The events of an entity type whose slices are between both bounds, inclusive, in the order of their commits.
      *
      * @param entityType the part of the persistence IDs before the first {@code |}; empty for IDs without one
-     * @param offset exclusive; a {@link SliceOffset} from any range of slices, or {@link Offset#noOffset} for all
-     *     events
+     * @param offset exclusive; a {@link SliceOffset} from any range of slices, a {@code TimestampOffset}, or
+     *     {@link Offset#noOffset} for all events
      * @throws IllegalArgumentException if the offset is of another class or entity type, or the range is not within 0
      *     to 1023
      */
     @Override
     public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentEventsBySlices(
             String entityType, int minSlice, int maxSlice, Offset offset) {
-        return slices.current(entityType, minSlice, maxSlice, offset);
+        return times.eventsBySlices(offset, after -> slices.<E>current(entityType, minSlice, maxSlice, after));
     }
 
     /** {@link #currentEventsBySlices}, followed by new events. */
     @Override
     public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> eventsBySlices(
             String entityType, int minSlice, int maxSlice, Offset offset) {
-        return slices.live(entityType, minSlice, maxSlice, offset);
+        return times.eventsBySlices(offset, after -> slices.<E>live(entityType, minSlice, maxSlice, after));
     }
 
     /** The slice of an entity, from 0 to 1023. */

@@ -21,6 +21,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.StatusObserver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +38,9 @@ final class EnvelopeProcessor<E> {
     private static final int MAX_CONFLICTS = 100;
     private static final Logger LOG = LoggerFactory.getLogger(ActdProjection.class);
 
+    private final ActorSystem<?> system;
     private final ProjectionDefinition<E> projection;
-    private final ProjectionOptions<E> options;
+    private final StatusObserver<E> observer;
     private final ProjectionId id;
     private final Store store;
     private final StatusReporter status;
@@ -50,11 +52,14 @@ final class EnvelopeProcessor<E> {
     /** It is cancelled by the stop, which ends the wait for a handler. */
     private final CompletableFuture<Done> stopped = new CompletableFuture<>();
 
+    /** It completes when the handler has stopped, also if that has failed. */
+    private final CompletableFuture<Done> terminated = new CompletableFuture<>();
+
     /** It is incomplete during a pause, and until it is known whether there is one. */
     private volatile CompletableFuture<Done> resumed = new CompletableFuture<>();
 
     // This field and all below are guarded by this.
-    private ProjectionDefinition.@Nullable AsyncHandler<E> handler;
+    private @Nullable ProjectionHandler<E> handler;
 
     /** A conflict or a rejected transaction halves it, and a commit doubles it. */
     private int stepEnvelopes;
@@ -71,13 +76,14 @@ final class EnvelopeProcessor<E> {
     EnvelopeProcessor(ActorSystem<?> system, ProjectionDefinition<E> projection, StatusReporter status) {
         var config = system.settings().config();
         var saving = config.getConfig("pekko.projection.at-least-once");
+        this.system = system;
         this.projection = projection;
-        this.options = projection.options();
+        this.observer = projection.options().observer();
         this.id = projection.id();
         this.store = ActdStore.get(system).store();
         this.status = status;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        this.recovery = options.recovery(config);
+        this.recovery = projection.options().recovery(config);
         this.maxStepEnvelopes = projection.mode() == Mode.AT_LEAST_ONCE
                 ? Math.max(1, saving.getInt("save-offset-after-envelopes"))
                 : Integer.MAX_VALUE;
@@ -91,20 +97,22 @@ final class EnvelopeProcessor<E> {
 
     private synchronized CompletionStage<Done> startHandler() {
         if (stopped.isDone()) return stopped;
-        options.observe(observer -> observer.started(id));
-        handler = projection.handlers().get();
+        observer.started(id);
+        handler = projection.handlers().apply(system);
         return handler.start();
     }
 
     /**
      * Starts no further call of the handler, and stops it after the current step. Only the first call has an effect.
+     * The stage never fails.
      */
     CompletionStage<Done> stop(@Nullable Throwable failure) {
-        if (!stopped.completeExceptionally(new CancellationException())) {
-            return CompletableFuture.completedFuture(Done.getInstance());
+        if (stopped.completeExceptionally(new CancellationException())) {
+            CompletableFuture.supplyAsync(() -> stopHandler(failure), blocking)
+                    .thenCompose(done -> done)
+                    .whenComplete((done, stopFailure) -> terminated.complete(Done.getInstance()));
         }
-        return CompletableFuture.supplyAsync(() -> stopHandler(failure), blocking)
-                .thenCompose(done -> done);
+        return terminated;
     }
 
     private synchronized CompletionStage<Done> stopHandler(@Nullable Throwable failure) {
@@ -113,8 +121,8 @@ final class EnvelopeProcessor<E> {
                 handler == null ? CompletableFuture.completedFuture(Done.getInstance()) : handler.stop();
         return done.whenComplete((ignored, stopFailure) -> {
             if (stopFailure != null) LOG.warn("failed to stop the handler of the projection {}", id.id(), stopFailure);
-            if (failure != null) options.observe(observer -> observer.failed(id, failure));
-            options.observe(observer -> observer.stopped(id));
+            if (failure != null) observer.failed(id, failure);
+            observer.stopped(id);
         });
     }
 
@@ -138,6 +146,22 @@ final class EnvelopeProcessor<E> {
                             .completeOnTimeout(Done.getInstance(), step.delay.toMillis(), TimeUnit.MILLISECONDS)
                             .thenCompose(elapsed -> process(rest, offsets));
                 });
+    }
+
+    /** Completes when an envelope may enter a flow, which is not during a pause. */
+    CompletionStage<E> admit(E envelope) {
+        status.onEnvelope(projection.source().extractCreationTime(envelope));
+        return resumed.thenApply(ready -> envelope);
+    }
+
+    /** Commits the offset of an envelope that has left a flow. The next call must wait for that. */
+    CompletionStage<Done> saveOffset(E envelope, OffsetStore offsets) {
+        return CompletableFuture.supplyAsync(() -> commitOffset(envelope, offsets), blocking);
+    }
+
+    private synchronized Done commitOffset(E envelope, OffsetStore offsets) {
+        if (!stopped.isDone()) commit(new ProjectionTransaction(store, cache), List.of(envelope), false, offsets);
+        return Done.getInstance();
     }
 
     private synchronized Step step(List<E> envelopes, OffsetStore offsets) {
@@ -176,7 +200,7 @@ final class EnvelopeProcessor<E> {
     /** Returns the failure of the handler; null if it has succeeded. */
     private @Nullable Throwable handle(ProjectionTransaction transaction, List<E> group) {
         status.onEnvelope(projection.source().extractCreationTime(group.get(0)));
-        options.observe(observer -> group.forEach(envelope -> observer.beforeProcess(id, envelope)));
+        group.forEach(envelope -> observer.beforeProcess(id, envelope));
         try {
             var result = Objects.requireNonNull(handler).process(transaction, group);
             CompletableFuture.anyOf(result.toCompletableFuture(), stopped).join();
@@ -185,7 +209,7 @@ final class EnvelopeProcessor<E> {
             return unwrap(e);
         }
         transaction.accept();
-        options.observe(observer -> group.forEach(envelope -> observer.afterProcess(id, envelope)));
+        group.forEach(envelope -> observer.afterProcess(id, envelope));
         return null;
     }
 
@@ -196,7 +220,7 @@ final class EnvelopeProcessor<E> {
 
     private Step recover(List<E> group, Throwable failure, OffsetStore offsets) {
         status.onFailure(failure);
-        options.observe(observer -> observer.error(id, group.get(0), failure, recovery.toPekko()));
+        observer.error(id, group.get(0), failure, recovery.toPekko());
         failures++;
         if (failures <= recovery.retries()) {
             LOG.warn("attempt {} has failed for {}: {}", failures, describe(group, offsets), failure.toString());
@@ -222,7 +246,7 @@ final class EnvelopeProcessor<E> {
         conflicts = 0;
         failures = 0;
         status.onRecovered();
-        options.observe(observer -> observer.offsetProgress(id, last));
+        observer.offsetProgress(id, last);
         return true;
     }
 
@@ -261,6 +285,6 @@ final class EnvelopeProcessor<E> {
     private String describe(List<E> envelopes, OffsetStore offsets) {
         var last = projection.source().extractOffset(envelopes.get(envelopes.size() - 1));
         var which = envelopes.size() == 1 ? "the envelope at" : "the " + envelopes.size() + " envelopes up to";
-        return which + " the offset " + OffsetStore.format(last) + " of " + offsets.key();
+        return which + " the offset " + OffsetText.format(last) + " of " + offsets.key();
     }
 }

@@ -39,7 +39,8 @@ record KeyFeed(Store store) {
     static long value(Offset offset) {
         if (offset instanceof Sequence sequence) return sequence.value();
         if (offset.equals(Offset.noOffset())) return 0;
-        throw new IllegalArgumentException("an offset must be a Sequence or NoOffset, not " + offset);
+        throw new IllegalArgumentException(
+                "an offset must be a Sequence, a TimestampOffset or NoOffset, not " + offset);
     }
 
     /** The keys that were last written after a revision, oldest first. */

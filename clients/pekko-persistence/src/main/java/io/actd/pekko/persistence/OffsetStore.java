@@ -1,41 +1,32 @@
 package io.actd.pekko.persistence;
 
 import io.actd.client.Condition;
-import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Result;
 import io.actd.client.Store;
 import io.actd.client.Transaction;
 import io.actd.pekko.ActdStore;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.TimestampOffset;
 
 /**
  * The stored offset of one worker of a projection. A commit requires that nobody else has changed an offset for the
  * worker's events, which fences a second instance. Commits block, and must not overlap.
- *
- * <p>The offset of a range of slices means that all events of the range up to it are processed. That stays true when
- * the number of workers changes, so the offsets of earlier ranges remain. The offset of a slice is the highest of the
- * ranges that contain it. For example, after 0–255 has reached 90 and 256–511 has reached 70, a worker for 0–511 starts
- * after 70, and drops the events of 0–255 up to 90.
  */
 final class OffsetStore {
     private final ActdStore shared;
     private final Store store;
-    private final Persistence persistence;
     private final String key;
     private final Optional<Offset> start;
 
-    /** The offset of each slice at the start; empty if the source is not a query by slices. */
-    private final Map<Integer, SliceOffset> slices = new HashMap<>();
+    /** Empty if the source is not a query by slices. */
+    private final Optional<SliceProgress> slices;
 
     private final List<Keys> overlapping;
 
@@ -48,58 +39,32 @@ final class OffsetStore {
      */
     private Condition unchanged;
 
-    /** @param stored all keys under the prefix */
+    /**
+     * @param initial where to start without a stored offset
+     * @param stored all keys under the prefix
+     */
     OffsetStore(
-            ActorSystem<?> system, String prefix, String worker, Optional<SliceRange> range, Result.GetResult stored) {
+            ActorSystem<?> system,
+            String prefix,
+            ProjectionDefinition<?> projection,
+            Optional<Offset> initial,
+            Result.GetResult stored) {
         this.shared = ActdStore.get(system);
         this.store = shared.store();
-        this.persistence = Persistence.get(system);
-        this.key = prefix + worker;
+        this.key = prefix + projection.worker();
         this.revision = stored.revision();
+        var range = SliceRange.of(projection.source());
+        this.overlapping = range.map(own -> own.overlapping(prefix)).orElse(List.of());
+        this.slices = range.map(own -> new SliceProgress(Persistence.get(system), prefix, own, initial, stored));
         var own = stored.keyValues().stream()
                 .filter(offset -> offset.key().toString().equals(key))
                 .findAny();
-        this.unchanged =
-                Keys.key(key).hasModRevision(own.map(KeyValue::modRevision).orElse(0L));
-        if (range.isEmpty()) {
-            this.overlapping = List.of();
-            this.start = own.map(OffsetStore::parse);
-        } else {
-            this.overlapping = range.get().overlapping(prefix);
-            for (int slice = range.get().min(); slice <= range.get().max(); slice++) {
-                slices.put(slice, SliceOffset.START);
-            }
-            for (var offset : stored.keyValues()) inherit(prefix, range.get(), offset);
-            this.start = Optional.of(Collections.min(slices.values()));
-        }
-    }
-
-    private void inherit(String prefix, SliceRange own, KeyValue stored) {
-        var range = SliceRange.parse(stored.key().toString().substring(prefix.length()))
-                .orElseThrow(() -> new IllegalStateException("the offset in " + stored.key()
-                        + " is not that of a range of slices, so events would be processed"
-                        + " again; reset the projection, or give it another name"));
-        if (range.max() < own.min() || range.min() > own.max()) return;
-        var offset = SliceOffset.of(parse(stored));
-        for (int slice = range.min(); slice <= range.max(); slice++) {
-            slices.computeIfPresent(slice, (same, highest) -> offset.isAfter(highest) ? offset : highest);
-        }
-        unchanged = Keys.key(stored.key()).hasModRevision(stored.modRevision());
-    }
-
-    static Offset parse(KeyValue stored) {
-        try {
-            return stored.asString().contains(":")
-                    ? SliceOffset.parse(stored.asString())
-                    : Offset.sequence(stored.asLong());
-        } catch (IllegalArgumentException e) {
-            throw new IllegalStateException(
-                    "the offset in " + stored.key() + " is neither a decimal number nor a SliceOffset", e);
-        }
-    }
-
-    static String format(Offset offset) {
-        return offset instanceof SliceOffset ? offset.toString() : Long.toString(KeyFeed.value(offset));
+        this.start = slices.isPresent()
+                ? slices.get().start()
+                : own.flatMap(OffsetText::parse).or(() -> initial);
+        this.unchanged = own.or(() -> slices.flatMap(SliceProgress::inherited))
+                .map(offset -> Keys.key(offset.key()).hasModRevision(offset.modRevision()))
+                .orElse(Keys.key(key).hasModRevision(0));
     }
 
     String key() {
@@ -111,14 +76,9 @@ final class OffsetStore {
         return start;
     }
 
-    /** Returns false if a worker for another range has already processed this envelope. Thread-safe. */
-    boolean isNew(Offset offset) {
-        if (slices.isEmpty()) return true;
-        var event = SliceOffset.of(offset);
-        var processed =
-                slices.getOrDefault(persistence.sliceForPersistenceId(event.persistenceId()), SliceOffset.START);
-        processed.checkEntityType(event.entityType());
-        return event.isAfter(processed);
+    /** See {@link SliceProgress#isNew}. The calls may overlap with commits, but not with each other. */
+    boolean isNew(Offset offset, long timestamp) {
+        return slices.isEmpty() || slices.get().isNew(SliceOffset.of(offset), timestamp);
     }
 
     /**
@@ -127,11 +87,18 @@ final class OffsetStore {
      * @throws OffsetChangedException if this worker is fenced
      */
     Result.TxnResult commit(Transaction<Result.TxnResult> transaction, Offset offset) {
+        if (offset instanceof TimestampOffset) {
+            throw new IllegalArgumentException(
+                    "the offset of an envelope must be a Sequence or a SliceOffset, not " + offset);
+        }
         shared.checkNotRestored(); // the events in memory may no longer exist
         var fence = Stream.concat(
                         Stream.of(unchanged), overlapping.stream().map(keys -> keys.isOlderThan(revision + 1)))
                 .toArray(Condition[]::new);
-        var result = transaction.and(fence).then(Op.put(key, format(offset))).commit();
+        var result = transaction
+                .and(fence)
+                .then(Op.put(key, OffsetText.format(offset)))
+                .commit();
         if (result.succeeded()) {
             revision = result.revision();
             unchanged = Keys.key(key).hasModRevision(revision);

@@ -31,4 +31,9 @@ record ProjectionKeys(String prefix, String name) {
     String paused() {
         return prefix + PluginKeys.PROJECTION_PAUSED + name;
     }
+
+    /** The key of a {@code ProjectionId} follows it, also in a projection by slices. */
+    String pausedWorkerPrefix() {
+        return paused() + "/";
+    }
 }

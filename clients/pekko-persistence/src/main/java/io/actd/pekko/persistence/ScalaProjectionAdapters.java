@@ -7,11 +7,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.projection.BySlicesSourceProvider;
+import org.apache.pekko.projection.javadsl.ActorHandler;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.stream.javadsl.Source;
+import scala.Function0;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
@@ -28,7 +31,11 @@ final class ScalaProjectionAdapters {
     }
 
     /** @param toScala converts an envelope or a group */
-    static <J, S> Handler<J> handler(org.apache.pekko.projection.scaladsl.Handler<S> handler, Function<J, S> toScala) {
+    private static <J, S> Handler<J> handler(
+            org.apache.pekko.projection.scaladsl.Handler<S> handler, Function<J, S> toScala) {
+        if (handler instanceof org.apache.pekko.projection.scaladsl.ActorHandler<S, ?> withActor) {
+            return actorHandler(withActor, toScala);
+        }
         return new Handler<>() {
             @Override
             public CompletionStage<Done> process(J envelope) {
@@ -47,7 +54,40 @@ final class ScalaProjectionAdapters {
         };
     }
 
-    static <E> Seq<E> toSeq(List<E> group) {
+    private static <J, S, T> Handler<J> actorHandler(
+            org.apache.pekko.projection.scaladsl.ActorHandler<S, T> handler, Function<J, S> toScala) {
+        return new ActorHandler<J, T>(handler.behavior()) {
+            @Override
+            public CompletionStage<Done> process(ActorRef<T> actor, J envelope) {
+                return FutureConverters.asJava(handler.process(actor, toScala.apply(envelope)));
+            }
+
+            @Override
+            public CompletionStage<Done> start() {
+                return FutureConverters.asJava(handler.start());
+            }
+
+            @Override
+            public CompletionStage<Done> stop() {
+                return FutureConverters.asJava(handler.stop());
+            }
+        };
+    }
+
+    static <E> Supplier<Handler<E>> handlers(Function0<org.apache.pekko.projection.scaladsl.Handler<E>> handlers) {
+        return () -> ScalaProjectionAdapters.<E, E>handler(handlers.apply(), envelope -> envelope);
+    }
+
+    static <E> Supplier<Handler<List<E>>> groupHandlers(
+            Function0<org.apache.pekko.projection.scaladsl.Handler<Seq<E>>> handlers) {
+        return () -> ScalaProjectionAdapters.<List<E>, Seq<E>>handler(handlers.apply(), ScalaProjectionAdapters::toSeq);
+    }
+
+    static <E> ActdProjection.Handler<List<E>> groupHandler(ActdProjection.Handler<Seq<E>> handler) {
+        return (transaction, group) -> handler.process(transaction, toSeq(group));
+    }
+
+    private static <E> Seq<E> toSeq(List<E> group) {
         return CollectionConverters.asScala(group).toVector();
     }
 

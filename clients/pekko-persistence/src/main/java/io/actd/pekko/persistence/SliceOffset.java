@@ -63,7 +63,7 @@ public final class SliceOffset extends Offset implements Comparable<SliceOffset>
         if (offset instanceof SliceOffset sliceOffset) return sliceOffset;
         if (offset.equals(Offset.noOffset())) return START;
         throw new IllegalArgumentException(
-                "an offset of a query by slices must be a SliceOffset or NoOffset, not " + offset);
+                "an offset of a query by slices must be a SliceOffset, a TimestampOffset or NoOffset, not " + offset);
     }
 
     /** The store's revision at which the event was committed. */

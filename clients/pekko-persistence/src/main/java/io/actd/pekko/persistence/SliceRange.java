@@ -46,16 +46,35 @@ record SliceRange(int min, int max) {
         return PluginKeys.SLICES + String.format(Locale.ROOT, "%04d-%04d", min, max);
     }
 
+    boolean overlaps(SliceRange other) {
+        return min <= other.max && other.min <= max;
+    }
+
+    /** The larger ranges that contain this one, smallest first. */
+    List<SliceRange> enclosing() {
+        var ranges = new ArrayList<SliceRange>();
+        for (int size = 2 * (max - min + 1); size <= SLICES; size *= 2) {
+            int start = min - min % size;
+            ranges.add(new SliceRange(start, start + size - 1));
+        }
+        return ranges;
+    }
+
+    /** The half of this range that does not contain a smaller one. */
+    SliceRange halfWithout(SliceRange inner) {
+        int middle = (min + max + 1) / 2;
+        return inner.min < middle ? new SliceRange(middle, max) : new SliceRange(min, middle - 1);
+    }
+
     /**
-     * The keys of all ranges that share a slice with this one: those that begin in it, and up to ten that begin before
-     * it.
+     * The keys of all ranges that share a slice with this one: first those that begin in it, and then up to ten that
+     * begin before it.
      */
     List<Keys> overlapping(String prefix) {
         var keys = new ArrayList<Keys>();
         keys.add(Keys.range(firstKey(prefix, min), firstKey(prefix, max + 1)));
-        for (int size = 2 * (max - min + 1); size <= SLICES; size *= 2) {
-            int start = min - min % size;
-            if (start < min) keys.add(Keys.key(prefix + new SliceRange(start, start + size - 1).key()));
+        for (var outer : enclosing()) {
+            if (outer.min < min) keys.add(Keys.key(prefix + outer.key()));
         }
         return keys;
     }

@@ -53,6 +53,7 @@ final class StateStore
     private final ActdStore shared;
     private final AsyncStore store;
     private final KeyFeed feed;
+    private final TimeQueries times;
     private final Serialization serialization;
     private final Persistence persistence;
     private final String states;
@@ -70,6 +71,7 @@ final class StateStore
         this.persistence = Persistence.get(system);
         this.states = shared.prefix() + PluginKeys.STATE;
         this.tags = shared.prefix() + PluginKeys.STATE_TAG;
+        this.times = new TimeQueries(store, Keys.key(states));
     }
 
     @Override
@@ -222,21 +224,30 @@ final class StateStore
 
     @Override
     public Source<DurableStateChange<Object>, NotUsed> currentChanges(String tag, Offset offset) {
-        long from = KeyFeed.value(offset);
+        return times.changes(offset, after -> currentChangesAfter(tag, KeyFeed.value(after)));
+    }
+
+    private Source<DurableStateChange<Object>, NotUsed> currentChangesAfter(String tag, long from) {
         return feed.snapshot(tagIndex(tag))
                 .flatMapConcat(snapshot -> read(Source.from(KeyFeed.after(snapshot, from)), tag, snapshot.revision()));
     }
 
     @Override
     public Source<DurableStateChange<Object>, NotUsed> changes(String tag, Offset offset) {
-        return read(feed.live(tagIndex(tag), KeyFeed.value(offset)), tag, LATEST_REVISION);
+        return times.changes(
+                offset, after -> read(feed.live(tagIndex(tag), KeyFeed.value(after)), tag, LATEST_REVISION));
     }
 
-    /** Reads at one revision, because it would otherwise omit a state that changes while the stream runs. */
     @Override
     public Source<DurableStateChange<Object>, NotUsed> currentChangesBySlices(
             String entityType, int minSlice, int maxSlice, Offset offset) {
-        var wanted = inSlices(entityType, minSlice, maxSlice, offset);
+        return times.changes(
+                offset, after -> currentChangesOf(entityType, inSlices(entityType, minSlice, maxSlice, after)));
+    }
+
+    /** Reads at one revision, because it would otherwise omit a state that changes while the stream runs. */
+    private Source<DurableStateChange<Object>, NotUsed> currentChangesOf(
+            String entityType, Predicate<KeyValue> wanted) {
         return Source.single(Op.get(states).countOnly())
                 .mapAsync(1, store::get)
                 .flatMapConcat(now ->
@@ -246,8 +257,10 @@ final class StateStore
     @Override
     public Source<DurableStateChange<Object>, NotUsed> changesBySlices(
             String entityType, int minSlice, int maxSlice, Offset offset) {
-        var wanted = inSlices(entityType, minSlice, maxSlice, offset);
-        return withValues(feed.live(statesOf(entityType), wanted), LATEST_REVISION);
+        return times.changes(offset, after -> {
+            var wanted = inSlices(entityType, minSlice, maxSlice, after);
+            return withValues(feed.live(statesOf(entityType), wanted), LATEST_REVISION);
+        });
     }
 
     private Op.Get statesOf(String entityType) {

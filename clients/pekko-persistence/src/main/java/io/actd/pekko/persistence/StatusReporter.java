@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
@@ -158,9 +159,14 @@ final class StatusReporter implements ProjectionMXBean {
                 .toCompletableFuture();
     }
 
-    synchronized void close() throws JMException {
+    /** The stage completes when no write of the status is in flight that could overwrite that of a successor. */
+    synchronized CompletionStage<?> close() {
         closed = true;
-        published.thenAccept(last -> last.ifPresent(previous -> previous.session.revoke()));
-        if (registered != null) ManagementFactory.getPlatformMBeanServer().unregisterMBean(registered);
+        try {
+            if (registered != null) ManagementFactory.getPlatformMBeanServer().unregisterMBean(registered);
+        } catch (JMException e) {
+            LOG.warn("failed to unregister the metrics for {}: {}", key, e.toString());
+        }
+        return published.thenAccept(last -> last.ifPresent(previous -> previous.session.revoke()));
     }
 }
