@@ -10,7 +10,7 @@
   </parent>
   <artifactId>actd-junit5</artifactId>
   <name>actd junit5</name>
-  <description>A real store for JUnit tests, inside their JVM or in separate processes</description>
+  <description>A real store for JUnit tests, and fault tests of an application in several JVMs</description>
   <properties>
     <maven.compiler.release>${client.java.release}</maven.compiler.release>
     <doclint>all,-missing</doclint>
@@ -73,7 +73,7 @@
                 <property location="../../node/target/actd/lib" name="lib"/>
                 <property location="${project.build.outputDirectory}/META-INF/actd-server" name="bundle"/>
                 <delete dir="${bundle}"/>
-                <!-- The fixed flags of these members enable neither TLS nor a feature that calls other gRPC servers. -->
+                <!-- These members use the JDK's TLS, and lack the features that call other gRPC servers. -->
                 <copy todir="${bundle}">
                   <fileset dir="${lib}" excludes="*-boringssl-static-* *-epoll-* grpc-netty-* lz4-java-* rocksdbjni-*" includes="*.jar"/>
                 </copy>

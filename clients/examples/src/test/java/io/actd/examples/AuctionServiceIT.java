@@ -1,7 +1,7 @@
 package io.actd.examples;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,58 +10,55 @@ import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Settings;
 import io.actd.client.Store;
-import io.actd.testkit.ExternalMember;
+import io.actd.examples.auctions.AuctionService;
+import io.actd.junit5.ActdCluster;
+import io.actd.junit5.ActdNode;
+import io.actd.junit5.ActdTest;
+import io.actd.junit5.Application;
+import io.actd.junit5.TestConductor;
 import io.actd.testkit.Polling;
-import io.actd.testkit.SocketOwner;
-import io.actd.testkit.TcpProxy;
 import io.actd.testkit.TestSize;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the auction service with its script. Each node is a process with a member of the store, and all connections
- * between the nodes pass proxies. All processes append to one log file, so the order of its lines is the order in time.
+ * Runs the auction service in several JVMs, each with a member of the store. No bid may be lost, and neither an auction
+ * nor the janitor may ever run on two nodes at once.
  */
+@ActdTest(members = 0, tls = true)
 @Tag("slow")
 class AuctionServiceIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("actd.timeout", 300));
-    private static final Pattern LIFECYCLE = Pattern.compile("node (\\d+) .* auction (\\S+) (started|stopped)");
-    private static final Pattern KILLED = Pattern.compile("the test has killed node (\\d)");
-    private static final Pattern JANITOR = Pattern.compile("the janitor runs in process (\\d+)");
+    private static final String JANITOR = "the janitor";
+    private static final Pattern LIFECYCLE =
+            Pattern.compile("^(\\S+) INFO +(auction \\S+|the janitor) (started|stopped)");
 
     /** The nodes beyond the third join later and leave again. {@code EmbeddedStoreIT} also tests a fourth node. */
     private static final int MAX_NODES = TestSize.of(3, 5);
@@ -82,24 +79,15 @@ class AuctionServiceIT {
     /** It leaves CPU time for the nodes that start. */
     private static final Duration BID_INTERVAL = Duration.ofMillis(TestSize.of(800, 100));
 
-    /** The example has fixed ports, so each run gets loopback addresses of its own. */
-    private final String subnet = "127.%d.%d."
-            .formatted(
-                    ThreadLocalRandom.current().nextInt(1, 255),
-                    ThreadLocalRandom.current().nextInt(256));
+    /** A node has started or stopped an actor. */
+    private record Transition(Instant time, ActdNode node, String actor, boolean started) {}
 
-    private final String proxyHost = subnet + 1;
-    private final String nodeHost = subnet + 2;
-    private final List<TcpProxy> proxies = new ArrayList<>();
-
-    /** The link between each pair of nodes. */
-    private final Map<Set<Integer>, TcpProxy.Link> links = new ConcurrentHashMap<>();
-
-    /** The nodes that are running, by their numbers. */
-    private final Map<Integer, ProcessHandle> nodes = new ConcurrentHashMap<>();
-
+    private final TestConductor conductor;
     private final HttpClient http = HttpClient.newHttpClient();
-    private final List<ExternalMember> scripts = new CopyOnWriteArrayList<>();
+    private final List<CompletableFuture<Void>> bidders = new ArrayList<>();
+
+    /** The ends of the actors of killed nodes, which are in no log. */
+    private final List<Transition> killedActors = new ArrayList<>();
 
     /**
      * For each auction, the last acknowledged bid. The amounts are 1, 2, 3 and so on, so it is also the number of bids.
@@ -108,177 +96,117 @@ class AuctionServiceIT {
 
     private volatile boolean bidding = true;
 
-    @TempDir
-    Path workingDirectory;
-
-    @TempDir
-    Path logs;
-
-    @BeforeEach
-    void startProxies() throws IOException {
-        for (int node = 1; node <= MAX_NODES; node++) {
-            int to = node;
-            for (int port : List.of(17350 + node, 18350 + node, 19350 + node)) {
-                proxies.add(new TcpProxy(
-                        new InetSocketAddress(proxyHost, port),
-                        "http://" + nodeHost + ":" + port,
-                        socket -> isListening(port) ? route(socket, to) : Optional.empty()));
-            }
-        }
-    }
-
-    /**
-     * The others try to connect to a node many times a second while it is down or starts. Finding the owner of each of
-     * those sockets would take much of the CPU time.
-     */
-    private boolean isListening(int port) {
-        try (var probe = new Socket(nodeHost, port)) {
-            return true;
-        } catch (IOException refused) {
-            return false;
-        }
-    }
-
-    private Optional<TcpProxy.Route> route(Socket socket, int to) {
-        return SocketOwner.of(socket, nodes.entrySet(), node -> node.getValue().pid())
-                .map(from -> links.computeIfAbsent(Set.copyOf(List.of(from.getKey(), to)), pair -> new TcpProxy.Link()))
-                .map(link -> new TcpProxy.Route(link, link));
+    AuctionServiceIT(TestConductor conductor) {
+        this.conductor = conductor;
     }
 
     @AfterEach
-    void killAll() throws IOException {
+    void stopBidders() {
         bidding = false;
-        scripts.forEach(ExternalMember::close);
         http.shutdownNow();
-        for (var proxy : proxies) proxy.close();
     }
 
     @Test
     @Timeout(1200)
-    void updatedKilledScaledAndPartitioned_eachBidCountsOnce() throws Exception {
-        startThreeNodes();
-        var endpoints = IntStream.rangeClosed(1, 3).mapToObj(this::memberUrl).toArray(String[]::new);
-        try (var store = Store.connect(Settings.of(endpoints).withTimeout(TIMEOUT))) {
-            while (acknowledged.size() < AUCTIONS) acknowledged.put(open(3600), 0L);
-            var bidders = acknowledged.keySet().stream().map(this::startBidder).toList();
+    void updatedKilledScaledAndPartitioned_eachBidCountsOnceAndNoActorRunsTwice(ActdCluster cluster)
+            throws IOException {
+        var nodes = conductor.start(service(), "n1", "n2", "n3");
+        nodes.forEach(this::awaitReady);
+        var settings = Settings.of(nodes.stream().map(ActdNode::memberUrl).toArray(String[]::new));
+        try (var store =
+                Store.connect(settings.withTls(cluster.tls().orElseThrow()).withTimeout(TIMEOUT))) {
+            while (acknowledged.size() < AUCTIONS) openAuctionWithBidder();
             rescale(store, 4, "0000-0255|0256-0511|0512-0767|0768-1023");
             awaitMoreBids();
 
-            for (int node = UPDATED_NODES; node >= 1; node--) {
-                stop(node);
-                start(node);
+            for (var node : nodes.subList(0, UPDATED_NODES).reversed()) {
+                node.stop();
+                restart(node);
             }
-            int killed = oldestNode();
-            makeLeader(store, killed);
-            kill(killed);
-            rescale(store, 2, "0000-0511|0512-1023");
-            awaitMoreBids();
-            start(killed);
+            killOldestNode(store);
+            for (int node = 4; node <= MAX_NODES; node++) addReplica(store, "n" + node);
+            conductor.nodes().stream().skip(nodes.size()).forEach(ActdNode::stop);
+            isolateOldestNode(store, nodes);
 
-            int[] added = IntStream.rangeClosed(4, MAX_NODES).toArray();
-            start(added);
-            assertEquals(
-                    Map.of(false, 3L, true, (long) added.length),
-                    store.cluster().members().stream()
-                            .collect(Collectors.partitioningBy(member -> member.learner(), Collectors.counting())));
-            stop(added);
-
-            int isolated = oldestNode();
-            makeLeader(store, isolated);
-            isolateUntilItExits(isolated);
             bidding = false;
             bidders.forEach(CompletableFuture::join);
-
             assertEachBidIsCountedOnce(store);
             assertClosedAuctionIsDeleted(store);
-            awaitTrue("all auctions to run", () -> runningAuctions().keySet().containsAll(acknowledged.keySet()));
-            kill(IntStream.rangeClosed(1, 3).filter(node -> node != isolated).toArray());
-        }
-        assertEquals(List.of(workingDirectory.resolve("auctions.etcd")), MavenProjects.list(workingDirectory));
-    }
-
-    private void startThreeNodes() throws IOException {
-        var script = run();
-        var shell = ProcessHandle.of(script.pid()).orElseThrow();
-        // The proxies must know the processes before the script names them.
-        for (int node = 1; node <= 3; node++) {
-            var variable = "NODE=" + node;
-            nodes.put(node, await("the process of node " + node, () -> shell.children()
-                    .filter(child -> environment(child).contains(variable))
-                    .findAny()));
-        }
-        awaitLine(script, "the service is ready");
-        nodes.forEach((node, process) -> awaitLine(script, "process " + process.pid() + " serves .*:808" + node));
-    }
-
-    private static List<String> environment(ProcessHandle process) {
-        try {
-            return List.of(Files.readString(Path.of("/proc/" + process.pid() + "/environ"), ISO_8859_1)
-                    .split("\0"));
-        } catch (IOException ended) {
-            return List.of();
+            for (var id : acknowledged.keySet()) hostOf("auction " + id);
         }
     }
 
-    private void start(int... numbers) throws IOException {
-        for (int node : numbers) {
-            nodes.put(node, ProcessHandle.of(run("node", "" + node).pid()).orElseThrow());
-        }
-        for (int node : numbers) {
-            await("the readiness of node " + node, () -> send(node, "GET", "/ready")
-                    .filter(response -> response.statusCode() == 200));
-        }
+    private static Application service() throws IOException {
+        var service = Application.of(AuctionService.class)
+                .withSeedNodes("auctions")
+                .withEmbeddedStore()
+                .withConfig(node -> """
+                        include classpath("auctions.conf")
+                        HOST = "127.0.0.1"
+                        auctions { http-host = ${HOST}, http-port = %d }
+                        """.formatted(node.port("http")))
+                .withJvmOptions(MavenProjects.JVM_OPTIONS.split(" +"))
+                .withJvmOptions("-Xmx512m", "-Dlogback.configurationFile=logback-with-instants.xml");
+        return USES_AOT_CACHE ? service.withJvmOptions(aotCacheOptions()) : service;
+    }
+
+    private void awaitReady(ActdNode node) {
+        await("the readiness of " + node, () -> {
+            assertTrue(node.isAlive(), node + " has exited");
+            return send(node, "GET", "/ready").filter(response -> response.statusCode() == 200);
+        });
+    }
+
+    private void restart(ActdNode node) {
+        node.restart();
+        awaitReady(node);
         awaitMoreBids();
     }
 
-    private void stop(int... numbers) {
-        end(ProcessHandle::destroy, numbers);
-    }
-
-    private void kill(int... numbers) throws IOException {
-        end(ProcessHandle::destroyForcibly, numbers);
-        for (int node : numbers) {
-            Files.writeString(
-                    logs.resolve("output"), "the test has killed node " + node + "\n", StandardOpenOption.APPEND);
-        }
-    }
-
-    private void end(Consumer<ProcessHandle> signal, int... numbers) {
-        for (int node : numbers) signal.accept(nodes.get(node));
-        for (int node : numbers) {
-            awaitTrue("the end of node " + node, () -> !nodes.get(node).isAlive());
-            nodes.remove(node);
-        }
-    }
-
-    /** The split brain resolver downs the node, because it cannot get the lease. The others must survive. */
-    private void isolateUntilItExits(int node) {
-        for (int other : nodes.keySet()) {
-            if (other != node) links.get(Set.of(node, other)).block();
-        }
-        end(process -> {}, node);
+    /** The oldest node runs the shard coordinators and the janitor. */
+    private void killOldestNode(Store store) {
+        var oldest = hostOf(JANITOR);
+        makeLeader(store, oldest);
+        oldest.kill();
+        runningActors().forEach((actor, node) -> {
+            if (node == oldest) killedActors.add(new Transition(Instant.now(), node, actor, false));
+        });
+        rescale(store, 2, "0000-0511|0512-1023");
         awaitMoreBids();
-        assertTrue(nodes.values().stream().allMatch(ProcessHandle::isAlive), this::logTail);
-        links.values().forEach(TcpProxy.Link::open);
+        restart(oldest);
     }
 
-    /** The oldest node runs the shard coordinators and the janitor, which logs its process ID. */
-    private int oldestNode() {
-        return await("the janitor on a running node", () -> scripts.getFirst().log().all().stream()
-                .flatMap(line -> JANITOR.matcher(line).results())
-                .reduce((earlier, later) -> later)
-                .flatMap(latest -> nodeWithPid(Long.parseLong(latest.group(1)))));
+    private void addReplica(Store store, String name) throws IOException {
+        conductor.start(service(), name).forEach(this::awaitReady);
+        awaitMoreBids();
+        assertEquals(
+                Map.of(false, 3L, true, conductor.nodes().size() - 3L),
+                store.cluster().members().stream()
+                        .collect(Collectors.partitioningBy(member -> member.learner(), Collectors.counting())));
     }
 
-    private Optional<Integer> nodeWithPid(long pid) {
-        return nodes.entrySet().stream()
-                .filter(node -> node.getValue().pid() == pid)
-                .map(Map.Entry::getKey)
-                .findAny();
+    /**
+     * Cuts off a node that has the janitor, an auction with a bidder, and the leader of the store. The split brain
+     * resolver downs it, because it cannot get the lease. The others must survive, and take its actors over.
+     */
+    private void isolateOldestNode(Store store, List<ActdNode> nodes) {
+        var oldest = hostOf(JANITOR);
+        while (acknowledged.keySet().stream().noneMatch(id -> hostOf("auction " + id) == oldest)) {
+            openAuctionWithBidder();
+        }
+        makeLeader(store, oldest);
+
+        conductor.isolate(oldest.name());
+        oldest.awaitExit();
+        awaitMoreBids();
+        assertNotSame(oldest, hostOf(JANITOR));
+        assertEquals(
+                List.of(oldest), nodes.stream().filter(node -> !node.isAlive()).toList());
+        conductor.passThrough();
     }
 
-    private void makeLeader(Store store, int node) {
-        store.cluster().moveLeader(store.cluster().status(memberUrl(node)).memberId());
+    private void makeLeader(Store store, ActdNode node) {
+        store.cluster().moveLeader(store.cluster().status(node.memberUrl()).memberId());
     }
 
     /**
@@ -307,68 +235,70 @@ class AuctionServiceIT {
     private void assertClosedAuctionIsDeleted(Store store) {
         var id = open(0);
         awaitValue(store, "results/auctions/" + id, "sold to nobody for 0");
-        awaitLine(scripts.getLast(), "deleted the events of auction\\|" + id);
+        hostOf(JANITOR).awaitLog("deleted the events of auction\\|" + id);
         var keys = store.get(Op.get(Keys.prefix("pekko/")).keysOnly()).keyValues().stream()
                 .map(KeyValue::key);
         assertEquals(List.of(), keys.filter(key -> key.toString().contains(id)).toList());
     }
 
-    /**
-     * Returns the number of each running auction's node. Fails if an auction has ever started while it ran elsewhere.
-     */
-    private Map<String, String> runningAuctions() {
-        var running = new HashMap<String, String>();
-        for (var line : scripts.getFirst().log().all()) {
-            var killed = KILLED.matcher(line);
-            if (killed.find()) running.values().removeIf(killed.group(1)::equals);
-            var event = LIFECYCLE.matcher(line);
-            if (!event.find()) continue;
-            if (event.group(3).equals("stopped")) running.remove(event.group(2), event.group(1));
-            else assertNull(running.put(event.group(2), event.group(1)), "it still ran on a node: " + line);
+    private ActdNode hostOf(String actor) {
+        return await(
+                "a node that runs " + actor,
+                () -> Optional.ofNullable(runningActors().get(actor)));
+    }
+
+    /** Returns the node of each running actor. Fails if an actor has ever started while it ran elsewhere. */
+    private Map<String, ActdNode> runningActors() {
+        // A start that is logged while the logs are being read may follow a stop that was not read.
+        var now = Instant.now();
+        var transitions = new ArrayList<>(killedActors);
+        conductor.nodes().forEach(node -> transitions.addAll(loggedTransitions(node)));
+        transitions.removeIf(transition -> transition.time().isAfter(now));
+        transitions.sort(Comparator.comparing(Transition::time));
+        var running = new HashMap<String, ActdNode>();
+        for (var transition : transitions) {
+            if (!transition.started()) running.remove(transition.actor(), transition.node());
+            else assertNull(running.put(transition.actor(), transition.node()), "it still ran at " + transition);
         }
         return running;
     }
 
-    private ExternalMember run(String... arguments) throws IOException {
-        var command = new ArrayList<>(List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", workingDirectory.toString()));
-        command.add(Path.of("run-auctions").toAbsolutePath().toString());
-        command.addAll(List.of(arguments));
-        var environment = new HashMap<>(Map.of(
-                "AUCTIONS_HOST",
-                proxyHost,
-                "BIND_HOST",
-                nodeHost,
-                "ACTD_JAVA_HOME",
-                System.getProperty("java.home"),
-                "JDK_JAVA_OPTIONS",
-                MavenProjects.JVM_OPTIONS,
-                "ACTD_NO_REBUILD",
-                "1"));
-        if (USES_AOT_CACHE) environment.put("_JAVA_OPTIONS", aotCacheOptions());
-        scripts.add(new ExternalMember(command, environment, logs.resolve("output")));
-        return scripts.getLast();
+    private static List<Transition> loggedTransitions(ActdNode node) {
+        return node.log().stream()
+                .flatMap(line -> LIFECYCLE.matcher(line).results())
+                .map(line -> new Transition(
+                        Instant.parse(line.group(1)),
+                        node,
+                        line.group(2),
+                        line.group(3).equals("started")))
+                .toList();
     }
 
     /**
      * The JVM accepts the cache only if the class path begins with the jars of the server, in the order of their names.
-     * In {@code _JAVA_OPTIONS}, the property overrides the class path that the script gives.
      */
-    private static String aotCacheOptions() throws IOException {
+    private static String[] aotCacheOptions() throws IOException {
         var server = MavenProjects.ROOT.resolve("node/target/actd");
         var entries = new LinkedHashMap<Path, String>();
         Stream.of(
                         MavenProjects.list(server.resolve("lib")).stream().sorted(),
-                        Stream.of(Path.of("target/classes").toAbsolutePath()),
+                        Stream.of(Path.of("target/classes"), Path.of("target/test-classes")),
                         Stream.of(Files.readString(Path.of("target/classpath")).split(":"))
                                 .map(Path::of))
                 .flatMap(paths -> paths)
                 .forEach(path -> entries.putIfAbsent(path.getFileName(), path.toString()));
-        return "-XX:+UseCompactObjectHeaders '-XX:AOTCache=%s' '-Djava.class.path=%s'"
-                .formatted(server.resolve("actd.aot"), String.join(":", entries.values()));
+        return new String[] {
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:AOTCache=" + server.resolve("actd.aot"),
+            "-cp",
+            String.join(":", entries.values())
+        };
     }
 
-    private String memberUrl(int node) {
-        return "http://" + nodeHost + ":1835" + node;
+    private void openAuctionWithBidder() {
+        var id = open(3600);
+        acknowledged.put(id, 0L);
+        bidders.add(startBidder(id));
     }
 
     private String open(int seconds) {
@@ -394,14 +324,15 @@ class AuctionServiceIT {
     /** Repeats the request at random nodes until its outcome is known. */
     private HttpResponse<String> post(String path) {
         return await("a response to " + path, () -> {
-            int node = ThreadLocalRandom.current().nextInt(1, MAX_NODES + 1);
-            if (!nodes.containsKey(node)) return Optional.empty();
+            var nodes = conductor.nodes().stream().filter(ActdNode::isAlive).toList();
+            if (nodes.isEmpty()) return Optional.empty();
+            var node = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
             return send(node, "POST", path).filter(response -> response.statusCode() != 503);
         });
     }
 
-    private Optional<HttpResponse<String>> send(int node, String method, String path) {
-        var request = HttpRequest.newBuilder(URI.create("http://" + nodeHost + ":808" + node + path))
+    private Optional<HttpResponse<String>> send(ActdNode node, String method, String path) {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port("http") + path))
                 .version(HttpClient.Version.HTTP_1_1)
                 .method(method, HttpRequest.BodyPublishers.noBody());
         return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
@@ -419,24 +350,11 @@ class AuctionServiceIT {
         await(key + " = " + value, () -> store.get(key).map(KeyValue::asString).filter(value::equals));
     }
 
-    private void awaitLine(ExternalMember script, String regex) {
-        var matches = Pattern.compile(regex).asPredicate();
-        await(regex, () -> script.log().find(matches));
-    }
-
     private void awaitTrue(String what, BooleanSupplier condition) {
         await(what, () -> Optional.of(true).filter(unused -> condition.getAsBoolean()));
     }
 
     private <T> T await(String what, Supplier<Optional<T>> value) {
-        try {
-            return Polling.await(what, TIMEOUT, Duration.ofMillis(100), value);
-        } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "\n" + logTail(), e);
-        }
-    }
-
-    private String logTail() {
-        return scripts.getFirst().log().tail(100);
+        return Polling.await(what, TIMEOUT, Duration.ofMillis(100), value);
     }
 }

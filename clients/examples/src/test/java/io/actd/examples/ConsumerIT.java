@@ -86,6 +86,7 @@ class ConsumerIT {
         createApplication(dependency("example", "library", "1") + node, take(xml, "pekko-bom"), embedded);
 
         var junit5 = take(xml, "actd-junit5");
+        take(xml, "maven-surefire-plugin"); // every project has it
         projects.create("junit5", junit5);
         var faults = take(blocks(List.of("docs/how-to/test-with-faults.md"), "java"), "@ActdTest");
         projects.write("junit5/src/test/java/FaultsTest.java", faults);
@@ -256,6 +257,20 @@ class ConsumerIT {
                 RUNS_PROCESSES,
                 mavenOutput.lines().anyMatch(line -> line.matches(".*Tests run: .*Skipped: 0.*FaultsTest.*")),
                 mavenOutput);
+    }
+
+    /** The default of Maven 3.8 runs no test of JUnit 5, and reports success. */
+    @Test
+    void pageWithAJUnitTest_namesTheVersionOfSurefire() throws IOException {
+        try (var files = Files.walk(MavenProjects.ROOT.resolve("docs"))) {
+            for (var file :
+                    files.filter(path -> path.toString().endsWith(".md")).toList()) {
+                var page = Files.readString(file);
+                assertTrue(
+                        !page.contains("@Test") || page.contains("maven-surefire-plugin</artifactId><version>3."),
+                        file::toString);
+            }
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.opentest4j.TestAbortedException;
 
 /** The JUnit extension of {@link ActdTest}. */
 final class ActdExtension
@@ -33,6 +34,7 @@ final class ActdExtension
     @Override
     public void beforeAll(ExtensionContext context) {
         start(context);
+        if (isNested(context)) countNodes(context);
     }
 
     /** Starts the cluster of a class, unless it is already running. */
@@ -59,22 +61,45 @@ final class ActdExtension
     @Override
     public void beforeEach(ExtensionContext context) {
         context.getStore(NAMESPACE).put(STATE_BEFORE_TEST, cluster(context).administrativeState());
+        countNodes(context);
+    }
+
+    /** Remembers how many nodes belong to the enclosing classes. */
+    private static void countNodes(ExtensionContext context) {
+        context.getStore(NAMESPACE)
+                .put(context.getUniqueId(), cluster(context).conductor().nodes().size());
+    }
+
+    /** Adds the logs to the failure of a test or a class, and then kills the nodes that it has started. */
+    private static void finish(ExtensionContext context, ActdCluster cluster) {
+        var test = context.getRequiredTestClass().getSimpleName()
+                + context.getTestMethod().map(method -> "." + method.getName()).orElse("");
+        context.getExecutionException()
+                .filter(failure -> !(failure instanceof TestAbortedException))
+                .ifPresent(failure -> FailureLogs.addTo(failure, cluster, test));
+        var nodesBefore = context.getStore(NAMESPACE).get(context.getUniqueId(), Integer.class);
+        if (nodesBefore != null) cluster.conductor().retainNodes(nodesBefore);
     }
 
     /** Reverting an administrative change can need a password or a quorum that the test has taken away. */
     @Override
     public void afterEach(ExtensionContext context) {
         var cluster = cluster(context);
+        finish(context, cluster);
         var before = context.getStore(NAMESPACE).get(STATE_BEFORE_TEST); // null if an earlier extension has failed
-        if (before == null || before.equals(cluster.administrativeState())) cluster.heal();
-        else cluster.replace();
+        if (before != null && !before.equals(cluster.administrativeState())) cluster.replace();
+        cluster.conductor().heal();
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        if (isNested(context)) return;
-        var cluster = context.getStore(NAMESPACE).remove(ActdCluster.class, ActdCluster.class);
+        var store = context.getStore(NAMESPACE);
+        var cluster = isNested(context)
+                ? store.get(ActdCluster.class, ActdCluster.class)
+                : store.remove(ActdCluster.class, ActdCluster.class);
         if (cluster == null) return;
+        finish(context, cluster);
+        if (isNested(context)) return;
         cluster.closeSharedClient();
         clusters(context).stop(cluster);
     }
@@ -82,13 +107,15 @@ final class ActdExtension
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         var type = parameter.getParameter().getType();
-        return type == ActdCluster.class || type == Store.class;
+        return type == ActdCluster.class || type == Store.class || type == TestConductor.class;
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         start(context); // with one instance for all tests, the constructor runs before beforeAll
         var cluster = cluster(context);
-        return parameter.getParameter().getType() == Store.class ? cluster.sharedClient() : cluster;
+        var type = parameter.getParameter().getType();
+        if (type == TestConductor.class) return cluster.conductor();
+        return type == Store.class ? cluster.sharedClient() : cluster;
     }
 }

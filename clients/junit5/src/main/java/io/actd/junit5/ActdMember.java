@@ -1,7 +1,8 @@
 package io.actd.junit5;
 
+import static java.util.Objects.requireNonNull;
+
 import io.actd.client.AccessDeniedException;
-import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.TcpProxy;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,32 +22,52 @@ public final class ActdMember {
     record AdministrativeState(long appliedIndex, String text) {}
 
     private final ServerLauncher launcher;
-    private final boolean separateProcess;
+    private final ActdCluster cluster;
+    private final String name;
     private final Map<String, String> flags;
     private final TcpProxy clients;
     private @Nullable Server server;
-    private boolean partitioned;
+    private volatile boolean partitioned;
+    private volatile boolean paused;
     /** Whether a fault was injected since the member was last seen to serve clients. */
     private boolean disturbed;
 
     private AdministrativeState lastKnown = new AdministrativeState(0, "");
     private CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
-    ActdMember(ServerLauncher launcher, boolean separateProcess, String name, String peerUrl, String cluster, Path dir)
-            throws IOException {
+    /**
+     * The peer URLs of a member.
+     *
+     * @param advertised differs from {@code listening} if a proxy is in between
+     */
+    record PeerUrls(String listening, String advertised) {}
+
+    ActdMember(ServerLauncher launcher, ActdCluster cluster, String name, PeerUrls peerUrls, String initialCluster) {
         this.launcher = launcher;
-        this.separateProcess = separateProcess;
-        this.clients = new TcpProxy("http://127.0.0.1:1");
-        this.flags = MemberFlags.of(name, dir.resolve(name), clients.url(), peerUrl, cluster);
-        flags.put("listen-client-urls", "http://127.0.0.1:0");
-        if (separateProcess) return; // JVMs that start side by side need the longer default timeouts
-        flags.put("heartbeat-interval", "50");
-        flags.put("election-timeout", "500");
+        this.cluster = cluster;
+        this.name = name;
+        this.clients = cluster.network().publicProxy(name, "http://127.0.0.1:1");
+        var settings = cluster.settings();
+        this.flags = MemberFlags.of(
+                name, cluster.dir().resolve(name), settings.url(clients.port()), peerUrls.advertised(), initialCluster);
+        flags.put("listen-client-urls", settings.url(0));
+        flags.put("listen-peer-urls", peerUrls.listening());
+        flags.putAll(settings.flags());
+    }
+
+    /** The name of the member: {@code m1}, {@code m2} and so on. */
+    public String name() {
+        return name;
     }
 
     /** The URL for clients, which stays the same after a restart. */
     public String url() {
-        return clients.url();
+        return cluster.settings().url(clients.port());
+    }
+
+    /** It exists only for a process. */
+    Path logFile() {
+        return ServerProcess.logFile(flags);
     }
 
     /** Empty if the member was killed, or runs in this JVM. */
@@ -62,8 +84,21 @@ public final class ActdMember {
         return server != null && !hasCrashed() && server.isLeader();
     }
 
-    synchronized boolean isPartitioned() {
-        return partitioned;
+    /** Whether the member is paused, or can exchange messages with less than a majority. */
+    boolean isCutOff() {
+        long reached = peers().stream()
+                .filter(peer -> linksWith(peer).stream().noneMatch(TcpProxy.Link::isBlocked))
+                .count();
+        return paused || partitioned || 1 + reached <= cluster.members().size() / 2;
+    }
+
+    private List<ActdMember> peers() {
+        return cluster.members().stream().filter(member -> member != this).toList();
+    }
+
+    private List<TcpProxy.Link> linksWith(ActdMember peer) {
+        return List.of(
+                cluster.network().link(name, peer.name), cluster.network().link(peer.name, name));
     }
 
     synchronized boolean isDisturbed() {
@@ -86,7 +121,7 @@ public final class ActdMember {
 
     /** Waits for a linearizable read, which shows that the member follows the current leader and has caught up. */
     void awaitServing(Duration timeout) {
-        try (var client = Store.connect(Settings.of(url()).withTimeout(timeout))) {
+        try (var client = Store.connect(cluster.settings().client(url(), timeout))) {
             client.get("ready");
         } catch (AccessDeniedException e) {
             // authentication is enabled, and the member has responded
@@ -101,11 +136,12 @@ public final class ActdMember {
         if (hasCrashed()) kill();
         if (server != null) return;
         stopping.join();
-        var started = launcher.start(flags, separateProcess);
+        heal();
+        var started = launcher.start(
+                flags, cluster.settings().processes(), pid -> cluster.network().register(name, () -> pid));
         clients.redirectTo(started.url());
         clients.acceptConnections();
         server = started;
-        partitioned = false;
     }
 
     /**
@@ -122,6 +158,31 @@ public final class ActdMember {
         unchecked(clients::rejectConnections);
         clients.resume();
         stopping = CompletableFuture.runAsync(killed::close, task -> new Thread(task, "actd-kill").start());
+    }
+
+    /**
+     * Shuts the member down gracefully, and returns when it has stopped. A {@linkplain ActdTest#processes process} gets
+     * SIGTERM.
+     */
+    public synchronized void stop() {
+        var stopped = server;
+        if (stopped == null) return;
+        if (paused) resume();
+        administrativeState();
+        disturbed = true;
+        server = null;
+        stopped.stop();
+        unchecked(clients::rejectConnections);
+    }
+
+    /**
+     * Kills the member, and deletes its data. At its {@link #restart}, the others replace it and send it their data.
+     * That changes the membership, so the next test gets an empty cluster.
+     */
+    public synchronized void wipe() {
+        kill();
+        stopping.join();
+        Directories.delete(Path.of(requireNonNull(flags.get("data-dir"))));
     }
 
     /**
@@ -142,7 +203,7 @@ public final class ActdMember {
      */
     public synchronized void pause() {
         disturbed = true;
-        partitioned = true;
+        paused = true;
         if (server != null) server.setPaused(true);
         clients.pause();
     }
@@ -158,17 +219,25 @@ public final class ActdMember {
     /** Partitions the member from its peers; clients can still reach it. */
     public synchronized void partition() {
         disturbed = true;
-        partitioned = true;
-        if (server != null) server.setPartitioned(true);
+        setPartitioned(true);
+    }
+
+    private void setPartitioned(boolean wanted) {
+        partitioned = wanted;
+        if (!cluster.settings().processes()) {
+            if (server != null) server.setPartitioned(wanted);
+            return;
+        }
+        for (var peer : peers()) {
+            linksWith(peer).forEach(wanted || peer.partitioned ? TcpProxy.Link::block : TcpProxy.Link::open);
+        }
     }
 
     /** Reverts {@link #partition} and {@link #pause}. */
     public synchronized void heal() {
-        partitioned = false;
-        if (server != null) {
-            server.setPaused(false);
-            server.setPartitioned(false);
-        }
+        paused = false;
+        if (server != null) server.setPaused(false);
+        if (partitioned) setPartitioned(false);
         clients.resume();
     }
 
@@ -180,7 +249,6 @@ public final class ActdMember {
     /** The future completes when the member has closed its files. */
     synchronized CompletableFuture<Void> close() {
         kill();
-        unchecked(clients::close);
         return stopping;
     }
 

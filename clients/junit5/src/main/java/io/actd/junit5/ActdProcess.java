@@ -9,19 +9,14 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /** A member in a JVM of its own. {@code io.actd.junit5.server.ServerMain} runs there, and describes the commands. */
 final class ActdProcess extends ServerProcess {
     private static final int RESPONSE_TIMEOUT_MILLIS = 120_000;
-
-    /** These are meant for the test's JVM. A debugger's port or another collector would keep a member from starting. */
-    private static final Map<String, String> NO_INHERITED_OPTIONS =
-            Map.of("JAVA_TOOL_OPTIONS", "", "JDK_JAVA_OPTIONS", "", "_JAVA_OPTIONS", "");
 
     private record Status(String url, boolean leader, long appliedIndex, String administrativeState) {}
 
@@ -29,15 +24,15 @@ final class ActdProcess extends ServerProcess {
     private Status lastStatus;
 
     /** Returns when the member serves clients. */
-    static ActdProcess start(String classPath, Map<String, String> flags) throws IOException {
+    static ActdProcess start(String classPath, Map<String, String> flags, LongConsumer onLaunch) throws IOException {
         try (var listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             listener.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
-            return new ActdProcess(classPath, flags, listener);
+            return new ActdProcess(classPath, flags, listener, onLaunch);
         }
     }
 
-    private ActdProcess(String classPath, Map<String, String> flags, ServerSocket listener) {
-        super(program(classPath, flags, listener.getLocalPort()), NO_INHERITED_OPTIONS, flags);
+    private ActdProcess(String classPath, Map<String, String> flags, ServerSocket listener, LongConsumer onLaunch) {
+        super(program(classPath, flags, listener.getLocalPort()), Processes.NO_INHERITED_OPTIONS, flags, onLaunch);
         try {
             control = listener.accept();
             control.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
@@ -48,19 +43,8 @@ final class ActdProcess extends ServerProcess {
     }
 
     private static List<String> program(String classPath, Map<String, String> flags, int controlPort) {
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms64m",
-                "-Xmx1g",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+ExitOnOutOfMemoryError",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                // A killed JVM does not delete the native libraries that it has unpacked.
-                "-Djava.io.tmpdir="
-                        + Path.of(requireNonNull(flags.get("data-dir"))).getParent(),
-                "-Dactd.log=" + System.getProperty("actd.log", "INFO")));
+        var command = Processes.java(requireNonNull(ServerProcess.logFile(flags).getParent()));
+        command.addAll(List.of("-Xms64m", "-XX:+UseSerialGC", "-Dactd.log=" + System.getProperty("actd.log", "INFO")));
         command.addAll(List.of("-cp", classPath, "io.actd.junit5.server.ServerMain", String.valueOf(controlPort)));
         return command;
     }
@@ -102,10 +86,9 @@ final class ActdProcess extends ServerProcess {
         return status().administrativeState();
     }
 
-    /** A paused member need not learn of a partition, because {@link ActdMember#heal} ends both together. */
     @Override
     public void setPartitioned(boolean partitioned) {
-        if (canRespond()) lastStatus = call("partitioned " + partitioned);
+        throw new UnsupportedOperationException("the links of a process are cut in the network");
     }
 
     @Override

@@ -11,11 +11,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Gives a test class its own real store, at revision 1 and without keys, leases or users. Methods and constructors can
- * have parameters of the types {@link ActdCluster} and {@link io.actd.client.Store}. Nested classes share the store of
- * their enclosing class.
+ * have parameters of the types {@link ActdCluster}, {@link io.actd.client.Store} and {@link TestConductor}. Nested
+ * classes share the store of their enclosing class.
  *
  * <p>After each test the cluster is {@linkplain ActdCluster#heal healed}, and keeps its data. If the test has changed
- * the membership, the alarms or whether authentication is enabled, an empty cluster with the same URLs replaces it.
+ * the membership, the alarms or whether authentication is enabled, an empty cluster with the same URLs replaces it. The
+ * failure of a test gets the logs of all its processes as a suppressed exception.
  *
  * <pre>{@code
  * @ActdTest(members = 3)
@@ -35,7 +36,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @ExtendWith(ActdExtension.class)
 @Execution(ExecutionMode.SAME_THREAD)
 public @interface ActdTest {
-    /** The number of members: 1, or 3 for tests in which members fail. */
+    /**
+     * The number of members: 1, or 3 for tests in which members fail. With 0, the test has only the store that its
+     * application {@linkplain Application#withEmbeddedStore embeds}.
+     */
     int members() default 1;
 
     /**
@@ -46,4 +50,16 @@ public @interface ActdTest {
      * clients within 180 seconds. It always fails on Windows, which lacks these signals.
      */
     boolean processes() default false;
+
+    /**
+     * Further flags of all members, such as {@code "--quota-backend-bytes=1048576"}. The class fails if a flag is
+     * invalid, or sets the name, the directories, the URLs or the certificate of a member.
+     */
+    String[] flags() default {};
+
+    /**
+     * Whether clients and members use mutual TLS, with a {@linkplain ActdCluster#tls certificate} that is created for
+     * the class. The test's clients and the nodes of a {@link TestConductor} get it too.
+     */
+    boolean tls() default false;
 }

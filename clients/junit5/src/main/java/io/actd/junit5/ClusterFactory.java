@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +47,7 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
 
     private ActdCluster startNew(ActdTest wanted) {
         var cluster = create(wanted);
+        if (wanted.members() == 0) return cluster;
         var started = cluster.start();
         try (var client = cluster.connect()) {
             client.async().get("ready"); // loads the client's classes while the members load theirs
@@ -69,8 +69,7 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
 
     /** Stops a cluster and deletes its data in the background. */
     void stop(ActdCluster cluster) {
-        var closed = cluster.members().stream().map(ActdMember::close).toArray(CompletableFuture[]::new);
-        pendingStops.add(CompletableFuture.allOf(closed).thenRun(() -> delete(cluster.dir())));
+        pendingStops.add(cluster.close().thenRun(() -> Directories.delete(cluster.dir())));
     }
 
     @Override
@@ -80,15 +79,7 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
                 .join());
         pendingStops.forEach(CompletableFuture::join);
         launcher.close();
-        delete(dir);
-    }
-
-    private static void delete(Path dir) {
-        try (var files = Files.walk(dir)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Directories.delete(dir);
     }
 
     /**
@@ -102,7 +93,7 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
                 long pid = Long.parseLong(dir.getFileName().toString().split("-")[2]);
                 if (ProcessHandle.of(pid).isPresent()) continue;
                 try {
-                    if (Files.getLastModifiedTime(dir).compareTo(yesterday) < 0) delete(dir);
+                    if (Files.getLastModifiedTime(dir).compareTo(yesterday) < 0) Directories.delete(dir);
                 } catch (IOException | UncheckedIOException e) {
                     // it belongs to another user, or another test run is deleting it
                 }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Assumptions;
 
 /** An etcd process that replaces a member of actd if {@code -Dactd.etcd=PATH} is set. */
@@ -18,16 +19,17 @@ final class EtcdProcess extends ServerProcess {
     private final String url;
 
     /** Returns when it serves clients. */
-    EtcdProcess(String program, Map<String, String> flags) {
-        this(program, flags, "http://127.0.0.1:" + Ports.free());
+    EtcdProcess(String program, Map<String, String> flags, LongConsumer onLaunch) {
+        this(program, flags, "http://127.0.0.1:" + Ports.free(), onLaunch);
     }
 
-    private EtcdProcess(String program, Map<String, String> flags, String url) {
-        super(List.of(program), Map.of(), listeningAt(url, flags));
+    private EtcdProcess(String program, Map<String, String> flags, String url, LongConsumer onLaunch) {
+        super(List.of(program), Map.of(), listeningAt(url, flags), onLaunch);
         this.url = url;
     }
 
     private static Map<String, String> listeningAt(String url, Map<String, String> flags) {
+        Assumptions.assumeFalse(flags.containsKey("cert-file"), "etcd is not run with TLS");
         var changed = new LinkedHashMap<>(flags);
         changed.put("listen-client-urls", url);
         return changed;

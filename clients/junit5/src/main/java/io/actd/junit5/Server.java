@@ -17,6 +17,7 @@ interface Server {
     /** The membership, the alarms and whether authentication is enabled, as a text to compare. */
     String administrativeState();
 
+    /** Imitates a partition, for a member whose links to its peers pass no proxies. */
     void setPartitioned(boolean partitioned);
 
     default void setPaused(boolean paused) {
@@ -26,6 +27,11 @@ interface Server {
     /** Silences the member at once. {@link #close} must follow, and may take longer. */
     default void kill() {
         setPartitioned(true);
+    }
+
+    /** Shuts the member down gracefully, instead of {@link #kill} and {@link #close}. */
+    default void stop() {
+        close();
     }
 
     /** Empty if the member runs in this JVM. */

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.jar.JarFile;
 
 /**
@@ -107,12 +108,16 @@ final class ServerLauncher implements AutoCloseable {
         }
     }
 
-    /** Starts a member, and returns when it serves clients. */
-    Server start(Map<String, String> flags, boolean separateProcess) {
+    /**
+     * Starts a member, and returns when it serves clients.
+     *
+     * @param onLaunch gets the ID of the member's process, unless that is this JVM
+     */
+    Server start(Map<String, String> flags, boolean separateProcess, LongConsumer onLaunch) {
         try {
             var etcd = System.getProperty("actd.etcd");
-            if (etcd != null) return new EtcdProcess(etcd, flags);
-            if (separateProcess) return ActdProcess.start(classPath(), flags);
+            if (etcd != null) return new EtcdProcess(etcd, flags, onLaunch);
+            if (separateProcess) return ActdProcess.start(classPath(), flags, onLaunch);
             var server = withServerClassLoader(() -> classes.loadClass("io.actd.junit5.server.EmbeddedServer")
                     .getConstructor(Map.class, String.class)
                     .newInstance(flags, System.getProperty("actd.log", "ERROR")));

@@ -7,22 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.condition.OS;
 
 /** A member in a child process, which signals kill and pause. Not thread-safe: its {@link ActdMember} guards it. */
 abstract class ServerProcess implements Server {
-    /**
-     * Runs its arguments, and kills that process at the end of standard input. Only the test's JVM holds the other end
-     * of that pipe. A third process must do this, because a killed JVM runs no shutdown hook, and a paused member
-     * notices nothing. It ignores the signals that a terminal or a build server sends to the whole process group.
-     */
-    private static final String WITH_WATCHDOG = """
-            exec 3<&0
-            (trap '' HUP INT QUIT TERM; read -r line <&3; kill -KILL $$) >/dev/null 2>&1 &
-            exec "$@" 3<&- </dev/null
-            """;
-
     private static final int REPORTED_LINES = 100;
 
     private final String description;
@@ -32,24 +21,27 @@ abstract class ServerProcess implements Server {
     /**
      * Starts the program with the flags as further arguments, and returns when it serves clients.
      *
+     * @param onLaunch gets the process ID before the member connects to its peers
      * @throws IllegalStateException with the end of the log, if it exits or the wait times out
      */
-    ServerProcess(List<String> program, Map<String, String> environment, Map<String, String> flags) {
-        if (OS.WINDOWS.isCurrentOs()) {
-            throw new IllegalStateException("members in separate processes need POSIX signals, which Windows lacks;"
-                    + " run the tests in WSL, or skip the class with @DisabledOnOs(OS.WINDOWS)");
-        }
-        var command = new ArrayList<>(List.of("sh", "-c", WITH_WATCHDOG, "actd-watchdog"));
-        command.addAll(program);
+    ServerProcess(
+            List<String> program, Map<String, String> environment, Map<String, String> flags, LongConsumer onLaunch) {
+        var command = new ArrayList<>(program);
         command.addAll(MemberFlags.arguments(flags));
         description = "member " + flags.get("name");
-        child = new ExternalMember(command, environment, Path.of(flags.get("data-dir") + ".log"));
+        child = Processes.launch(command, environment, logFile(flags));
+        onLaunch.accept(child.pid());
         handle = ProcessHandle.of(child.pid());
         try {
             if (!child.awaitReadyOrExit()) throw abort("did not start, and exited with " + child.awaitExit(), null);
         } catch (AssertionError timeout) {
             throw abort("did not start in time; it needs a quorum to do so", timeout);
         }
+    }
+
+    /** The file with the output of all runs of the member with these flags. */
+    static Path logFile(Map<String, String> flags) {
+        return Path.of(flags.get("data-dir") + ".log");
     }
 
     /** Kills the process, and returns an exception with the end of its log. */
@@ -89,6 +81,13 @@ abstract class ServerProcess implements Server {
     public final void kill() {
         if (isAlive()) child.kill9();
         else System.err.println(withLog("has exited unexpectedly with " + child.awaitExit()));
+    }
+
+    @Override
+    public final void stop() {
+        setPaused(false);
+        if (isAlive()) child.terminate();
+        close();
     }
 
     @Override

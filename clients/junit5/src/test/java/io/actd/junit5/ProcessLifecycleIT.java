@@ -35,7 +35,8 @@ class ProcessLifecycleIT {
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         return new EtcdProcess(
                 program.toString(),
-                Map.of("name", "m1", "data-dir", dir.resolve("m1").toString()));
+                Map.of("name", "m1", "data-dir", dir.resolve("m1").toString()),
+                pid -> {});
     }
 
     @Test
@@ -54,7 +55,7 @@ class ProcessLifecycleIT {
     void startFails_reportsTheLog(@TempDir Path dir) throws IOException {
         var flags = Map.of("name", "m1", "data-dir", dir.resolve("m1").toString(), "election-timeout", "soon");
         try (var launcher = new ServerLauncher(dir)) {
-            var failure = assertThrows(IllegalStateException.class, () -> launcher.start(flags, true));
+            var failure = assertThrows(IllegalStateException.class, () -> launcher.start(flags, true, pid -> {}));
             assertTrue(
                     failure.toString().matches("(?s).*member m1 did not start.*election-timeout.*"), failure::toString);
         }

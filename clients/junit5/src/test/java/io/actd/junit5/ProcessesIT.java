@@ -85,6 +85,18 @@ class ProcessesIT {
     }
 
     @Test
+    void leaderCannotSend_isSucceededAndCatchesUp(ActdCluster cluster, TestConductor conductor) {
+        var member = cluster.leader();
+        for (var peer : cluster.members()) {
+            if (peer != member) conductor.blackhole(member.name(), peer.name(), Direction.SEND);
+        }
+        assertNotSame(member, cluster.leader());
+        writeAtLeader(cluster, "unheard", "missed");
+        conductor.passThrough();
+        assertEquals("missed", read(member, "unheard"));
+    }
+
+    @Test
     void everyMemberFaulted_healsWithItsData(ActdCluster cluster) {
         writeAtLeader(cluster, "order", "open");
         var crashed = cluster.members().get(0).process().orElseThrow();
@@ -98,12 +110,10 @@ class ProcessesIT {
 
         var third = cluster.members().get(2);
         third.pause();
-        // Healing a crashed member includes the restart, and ProcessLifecycleIT kills a paused process.
-        if (TestSize.of(false, true)) {
-            var process = third.process().orElseThrow();
-            third.kill();
-            assertFalse(process.isAlive());
-        }
+        var process = third.process().orElseThrow();
+        // ProcessLifecycleIT also kills a paused process.
+        TestSize.<Runnable>of(third::stop, third::kill).run();
+        assertFalse(process.isAlive());
 
         cluster.heal();
         for (var member : cluster.members()) assertEquals("open", read(member, "order"));

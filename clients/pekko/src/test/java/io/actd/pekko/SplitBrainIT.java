@@ -1,22 +1,20 @@
 package io.actd.pekko;
 
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.junit5.ActdCluster;
+import io.actd.junit5.ActdNode;
 import io.actd.junit5.ActdTest;
+import io.actd.junit5.Application;
+import io.actd.junit5.Direction;
+import io.actd.junit5.TestConductor;
+import io.actd.testkit.Polling;
 import io.actd.testkit.TestSize;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -30,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Runs three Pekko nodes against a three-member store. In each round the network is partitioned, or a node or a member
  * is killed. Checks that two singletons never overlap, that at least one node survives, and that the singleton comes
- * back. The nodes are processes if one is to be killed. {@code -Dfaults.scale=8} runs each fault eight times.
+ * back. {@code -Dfaults.scale=8} runs each fault eight times.
  */
 @ActdTest(members = 3)
 @Tag("slow")
@@ -41,11 +39,12 @@ class SplitBrainIT {
 
     private static final int ROUNDS = FAULTS.size() * Integer.getInteger("faults.scale", 1);
     private static final long SEED = Long.getLong("faults.seed", 1);
-    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
 
     /** The time in which a node had the singleton, in nanoseconds. */
     private record SingletonPeriod(long from, long until) {}
 
+    private final TestConductor conductor;
     private final List<Node> nodes = new ArrayList<>();
     private final List<SingletonPeriod> periods = new ArrayList<>();
 
@@ -60,191 +59,111 @@ class SplitBrainIT {
         ONE_BROKEN_LINK
     }
 
-    /** A {@link SplitBrainNode} with its output. The test object is the lock, and is notified of each change. */
-    private abstract class Node {
-        final List<String> output = new ArrayList<>();
+    /** What the log of a {@link SplitBrainNode} has said so far. */
+    private final class Node {
+        final ActdNode process;
+        int linesRead;
 
+        /** That of its actor system, once it has joined. */
         @Nullable
-        String address;
-        /** The addresses of the members that are up, as far as this node knows. */
+        String id;
+        /** The IDs of the members that are up, as far as this node knows. */
         List<String> members = List.of();
         /** How often its actor system has terminated. */
         int terminations;
         /** The time at which it got the singleton; 0 if it does not have it. */
         long since;
 
-        final void onLine(String line) {
-            synchronized (SplitBrainIT.this) {
-                output.add(line);
-                if (!line.startsWith(SplitBrainNode.EVENT_PREFIX)) return;
-                var words = line.split(" ", 4);
-                long time = Long.parseLong(words[1]);
-                switch (words[2]) {
-                    case "up" -> address = words[3];
-                    case "sees" -> members = List.of(words[3].split(" "));
-                    case "down" -> {
-                        address = null;
-                        terminations++;
-                    }
-                    case "begins" -> since = time;
-                    case "ends" -> onSingletonStopped(time);
-                    default -> throw new IllegalStateException(line);
-                }
-                SplitBrainIT.this.notifyAll();
+        Node(ActdNode process) {
+            this.process = process;
+        }
+
+        void readLog() {
+            var lines = process.log();
+            while (linesRead < lines.size()) onLine(lines.get(linesRead++));
+        }
+
+        private void onLine(String line) {
+            if (!line.startsWith(SplitBrainNode.EVENT_PREFIX)) return;
+            var words = line.split(" ", 4);
+            long time = Long.parseLong(words[1]);
+            switch (words[2]) {
+                case "up" -> id = words[3];
+                case "sees" -> members = List.of(words[3].split(" "));
+                case "down" -> onTerminated();
+                case "begins" -> since = time;
+                case "ends" -> onSingletonStopped(time);
+                default -> throw new IllegalStateException(line);
             }
         }
 
-        final void onSingletonStopped(long time) {
+        private void onTerminated() {
+            id = null;
+            terminations++;
+        }
+
+        private void onSingletonStopped(long time) {
             if (since != 0) periods.add(new SingletonPeriod(since, time));
             since = 0;
         }
 
-        final void disconnectFrom(Node other) {
-            disconnect(requireNonNull(other.address));
-            other.disconnect(requireNonNull(address));
+        void kill() {
+            process.kill();
+            readLog();
+            onSingletonStopped(System.nanoTime());
+            onTerminated();
         }
 
-        abstract void disconnect(String from);
-
-        /** Begins to end the node. */
-        abstract void stop();
-
-        abstract void awaitEnd() throws InterruptedException;
-    }
-
-    private final class LocalNode extends Node {
-        private final SplitBrainNode node;
-        private final Thread thread;
-
-        LocalNode(String endpoints) {
-            node = new SplitBrainNode(endpoints, this::onLine);
-            thread = Thread.ofPlatform().start(node::run);
-        }
-
-        @Override
-        void disconnect(String from) {
-            node.disconnect(from);
-        }
-
-        @Override
-        void stop() {
-            node.stop();
-        }
-
-        @Override
-        void awaitEnd() throws InterruptedException {
-            thread.join();
+        void disconnectFrom(Node other) {
+            conductor.blackhole(process.name(), other.process.name(), Direction.BOTH);
         }
     }
 
-    private final class ProcessNode extends Node {
-        private final Process process;
-        private final PrintStream stdin;
-        private long killedAt;
-
-        ProcessNode(String endpoints) throws IOException {
-            process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:+UseSerialGC",
-                            "-Xmx256m",
-                            "-cp",
-                            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                            SplitBrainNode.class.getName(),
-                            endpoints)
-                    .redirectErrorStream(true)
-                    .start();
-            stdin = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-            Thread.ofVirtual().start(this::read);
-        }
-
-        private void read() {
-            try (var out =
-                    new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-                out.lines().forEach(this::onLine);
-            } catch (IOException | UncheckedIOException e) {
-                // killed
-            }
-        }
-
-        @Override
-        void disconnect(String from) {
-            stdin.println(from);
-        }
-
-        @Override
-        void stop() {
-            killedAt = System.nanoTime();
-            process.destroyForcibly();
-        }
-
-        @Override
-        void awaitEnd() throws InterruptedException {
-            process.waitFor();
-            synchronized (SplitBrainIT.this) {
-                onSingletonStopped(killedAt);
-            }
-        }
+    SplitBrainIT(TestConductor conductor) {
+        this.conductor = conductor;
     }
 
-    private Node startNode(ActdCluster store) throws IOException {
-        return FAULTS.contains(Fault.KILLED_NODE)
-                ? new ProcessNode(store.endpoints())
-                : new LocalNode(store.endpoints());
-    }
-
-    private synchronized void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            assertTrue(left > 0, () -> "timed out waiting for " + what + "\n" + String.join("\n", output()));
-            wait(left);
-        }
-    }
-
-    private List<String> output() {
-        return nodes.stream()
-                .flatMap(node -> node.output.stream().map(line -> nodes.indexOf(node) + ": " + line))
-                .toList();
+    private void await(String what, BooleanSupplier condition) {
+        Polling.await(what, AWAIT_TIMEOUT, () -> {
+            nodes.forEach(Node::readLog);
+            return Optional.of(true).filter(unused -> condition.getAsBoolean());
+        });
     }
 
     /**
      * Pekko detects the loss of a node that has only just joined seconds later than that of the others, and may then
      * down all nodes as unstable. So the gossip must have converged.
      */
-    private synchronized boolean isHealthy() {
+    private boolean isHealthy() {
         return singletonHost() != null && nodes.stream().allMatch(this::isSeenByAll);
     }
 
     private boolean isSeenByAll(Node node) {
-        return node.address != null && nodes.stream().allMatch(other -> other.members.contains(node.address));
+        return node.id != null && nodes.stream().allMatch(other -> other.members.contains(node.id));
     }
 
-    private synchronized @Nullable Node singletonHost() {
+    private @Nullable Node singletonHost() {
         return nodes.stream().filter(node -> node.since != 0).findFirst().orElse(null);
     }
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void partitionsAndKills_oneSideSurvivesWithOneSingleton(ActdCluster store) throws Exception {
+    void partitionsAndKills_oneSideSurvivesWithOneSingleton(ActdCluster store) {
+        var application = Application.of(SplitBrainNode.class)
+                .withConfig(SplitBrainNode.SETTINGS)
+                .withJvmOptions("-Xmx256m", "-XX:+UseSerialGC");
+        for (var process : conductor.start(application, "a", "b", "c")) nodes.add(new Node(process));
+        await("the first cluster", this::isHealthy);
         var random = new Random(SEED);
-        try {
-            for (int i = 0; i < 3; i++) nodes.add(startNode(store));
-            await("the first cluster", this::isHealthy);
-            for (int round = 0; round < ROUNDS; round++) {
-                var fault = FAULTS.get(round % FAULTS.size());
-                runRound(fault, nodes.get(random.nextInt(nodes.size())), store);
-                assertNoOverlappingSingletons();
-            }
-        } finally {
-            nodes.forEach(Node::stop);
-            for (var node : nodes) node.awaitEnd();
+        for (int round = 0; round < ROUNDS; round++) {
+            var fault = FAULTS.get(round % FAULTS.size());
+            runRound(fault, nodes.get(random.nextInt(nodes.size())), store);
+            assertNoOverlappingSingletons();
         }
     }
 
     /** Checks that no two singletons overlapped; one that still runs counts as well. */
-    private synchronized void assertNoOverlappingSingletons() {
+    private void assertNoOverlappingSingletons() {
         var all = new ArrayList<>(periods);
         for (var node : nodes) {
             if (node.since != 0) all.add(new SingletonPeriod(node.since, Long.MAX_VALUE));
@@ -256,7 +175,7 @@ class SplitBrainIT {
     }
 
     /** @param victim the node that is killed, or alone on its side of the split */
-    private void runRound(Fault fault, Node victim, ActdCluster store) throws Exception {
+    private void runRound(Fault fault, Node victim, ActdCluster store) {
         var singletonHost = singletonHost();
         var others = nodes.stream().filter(node -> node != victim).toList();
         var before = nodes.stream().collect(Collectors.toMap(node -> node, node -> node.terminations));
@@ -267,11 +186,7 @@ class SplitBrainIT {
         if (fault == Fault.SPLIT_AND_PAUSED_MEMBER) member.pause();
         switch (fault) {
             case KILLED_MEMBER -> {}
-            case KILLED_NODE -> {
-                victim.stop();
-                victim.awaitEnd();
-                nodes.remove(victim);
-            }
+            case KILLED_NODE -> victim.kill();
             case EACH_NODE_ALONE, ONE_BROKEN_LINK -> {
                 others.getFirst().disconnectFrom(others.getLast());
                 if (fault == Fault.EACH_NODE_ALONE) others.forEach(victim::disconnectFrom);
@@ -291,11 +206,8 @@ class SplitBrainIT {
         System.out.printf(
                 "%s%s: the singleton was back after %.1f s%n",
                 fault, victim == singletonHost ? " at home" : "", seconds);
-        if (fault == Fault.KILLED_NODE) nodes.add(startNode(store));
-        member.restart();
+        conductor.heal();
         await("all nodes", this::isHealthy);
-        assertTrue(
-                nodes.stream().filter(before::containsKey).anyMatch(terminated.negate()),
-                () -> "no node survived\n" + String.join("\n", output()));
+        assertTrue(nodes.stream().anyMatch(terminated.negate()), "no node survived");
     }
 }

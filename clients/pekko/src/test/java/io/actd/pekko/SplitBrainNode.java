@@ -1,41 +1,31 @@
 package io.actd.pekko;
 
-import com.google.common.collect.Streams;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.AddressFromURIString;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.ClusterActorRefProvider;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManager;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManagerSettings;
-import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A node of {@link SplitBrainIT}, in the test's JVM or as a process. It reports when it joins or leaves a cluster,
- * which members it sees, and when it starts or stops the singleton. After its actor system has terminated, it starts a
- * new one.
+ * A node of {@link SplitBrainIT}. It prints when it joins or leaves a cluster, which members it sees, and when it
+ * starts or stops the singleton. After its actor system has terminated, it starts a new one, which is faster than a new
+ * JVM.
  */
 final class SplitBrainNode {
     /** The start of each line for {@link SplitBrainIT}. The time in nanoseconds and the event follow. */
     static final String EVENT_PREFIX = "@ ";
 
-    private static final String SETTINGS = """
-            pekko.remote.artery.advanced.test-mode = on
+    static final String SETTINGS = """
             pekko.cluster {
               downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
               gossip-interval = 1s, leader-actions-interval = 1s, periodic-tasks-initial-delay = 1s # the defaults
@@ -49,18 +39,9 @@ final class SplitBrainNode {
             }
             """;
 
-    private final String endpoints;
-    private final Consumer<String> output;
-    private @Nullable ActorSystem current; // guarded by this
-    private boolean stopped; // guarded by this
+    private SplitBrainNode() {}
 
-    /** @param endpoints the store's comma-separated client URLs */
-    SplitBrainNode(String endpoints, Consumer<String> output) {
-        this.endpoints = endpoints;
-        this.output = output;
-    }
-
-    private final class Singleton extends AbstractActor {
+    private static final class Singleton extends AbstractActor {
         @Override
         public void preStart() {
             report("begins");
@@ -77,40 +58,20 @@ final class SplitBrainNode {
         }
     }
 
-    private void report(String event) {
-        output.accept(EVENT_PREFIX + System.nanoTime() + " " + event);
+    private static void report(String event) {
+        System.out.println(EVENT_PREFIX + System.nanoTime() + " " + event);
     }
 
-    /** The argument is the endpoints. Each line of the input is an address to {@link #disconnect} from. */
     public static void main(String[] args) {
-        var node = new SplitBrainNode(args[0], System.out::println);
-        Thread.ofPlatform().daemon().start(() -> {
-            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-                    .lines()
-                    .forEach(node::disconnect);
-            Runtime.getRuntime().halt(0); // the test is over
-        });
-        node.run();
-    }
-
-    /** Returns after {@link #stop}, when the last actor system has terminated. */
-    void run() {
-        for (var system = startSystem(); system != null; system = startSystem()) {
-            system.getWhenTerminated().toCompletableFuture().join();
+        while (true) {
+            startSystem().getWhenTerminated().toCompletableFuture().join();
             report("down");
         }
     }
 
-    synchronized void stop() {
-        stopped = true;
-        if (current != null) current.terminate();
-    }
-
-    /** Returns null if the node was stopped. */
-    private synchronized @Nullable ActorSystem startSystem() {
-        if (stopped) return null;
-        var system = TestActorSystems.start(endpoints, SETTINGS);
-        current = system;
+    private static ActorSystem startSystem() {
+        var ofConductor = ConfigFactory.defaultApplication().root().render(ConfigRenderOptions.concise());
+        var system = TestActorSystems.start(System.getenv("ACTD_ENDPOINTS"), ofConductor);
         system.actorOf(
                 ClusterSingletonManager.props(
                         Props.create(Singleton.class, () -> new Singleton()),
@@ -118,35 +79,29 @@ final class SplitBrainNode {
                         ClusterSingletonManagerSettings.create(system)),
                 "only");
         ClusterJoin.cluster(system)
-                .thenRun(() -> report("up " + Cluster.get(system).selfAddress()));
+                .thenRun(() -> report("up " + id(Cluster.get(system).selfMember())));
         reportMembers(system);
         return system;
     }
 
     /** Reports the members that are up whenever they change, and all members have seen that change. */
-    private void reportMembers(ActorSystem system) {
+    private static void reportMembers(ActorSystem system) {
         var reported = new AtomicReference<>("");
         Runnable poll = () -> {
             var state = Cluster.get(system).state();
-            var members = Streams.stream(state.getMembers())
+            var members = StreamSupport.stream(state.getMembers().spliterator(), false)
                     .filter(member -> member.status().equals(MemberStatus.up()))
-                    .map(Member::address)
                     .toList();
-            if (members.isEmpty() || !state.getSeenBy().containsAll(members)) return;
-            var addresses = members.stream().map(Address::toString).collect(Collectors.joining(" "));
-            if (!reported.getAndSet(addresses).equals(addresses)) report("sees " + addresses);
+            var addresses = members.stream().map(Member::address).toList();
+            if (members.isEmpty() || !state.getSeenBy().containsAll(addresses)) return;
+            var ids = members.stream().map(SplitBrainNode::id).collect(Collectors.joining(" "));
+            if (!reported.getAndSet(ids).equals(ids)) report("sees " + ids);
         };
         system.scheduler().scheduleWithFixedDelay(Duration.ZERO, Duration.ofMillis(100), poll, system.dispatcher());
     }
 
-    /** Drops all messages to and from that node. */
-    @SuppressWarnings("deprecation") // Artery offers no other way
-    synchronized void disconnect(String address) {
-        var system = (ExtendedActorSystem) Objects.requireNonNull(current);
-        var transport = ((ClusterActorRefProvider) system.provider()).transport();
-        transport.managementCommand(new ThrottlerTransportAdapter.SetThrottle(
-                AddressFromURIString.parse(address),
-                ThrottlerTransportAdapter.bothDirection(),
-                ThrottlerTransportAdapter.blackholeThrottleMode()));
+    /** The actor systems of a node all have the same address. */
+    private static String id(Member member) {
+        return String.valueOf(member.uniqueAddress().longUid());
     }
 }

@@ -27,11 +27,12 @@ import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.auth.UserAddOptions;
 import io.actd.testkit.LogLines;
 import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Network;
+import io.actd.testkit.TcpProxy.Link;
 import io.actd.testkit.TestSize;
 import io.actd.testkit.fault.Scenario;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,7 +70,7 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     private final Random random = new Random(SEED);
     private final Servers servers = new Servers();
     private final Set<ClusterMember> unplugged = ConcurrentHashMap.newKeySet();
-    private final Network network = new Network(this::running);
+    private final Network network = new Network();
     private final FaultCounters faults = new FaultCounters();
 
     /** Closes in reverse order, so a member is killed before its disk is unmounted and its directory is deleted. */
@@ -225,7 +226,9 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
     private ServerConfig connect(ServerConfig config) {
         if (namespaces != null) return namespaces.connect(config);
         int advertised = proxies
-                ? URI.create(resources.register(network.proxyFor(config)).url()).getPort()
+                ? resources
+                        .register(network.proxy(config.name(), 0, config.peerUrl()))
+                        .port()
                 : config.peerPort();
         return config.at(new ServerConfig.Address(
                 config.address().host(), config.clientPort(), config.peerPort(), advertised, secure));
@@ -258,6 +261,7 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
         var devices = new ClusterMember.Devices(clock, smallDisk, powerLossDisk, slowDisk);
         var member = servers.launchWith(logFile -> new ClusterMember(complete, logFile, faults, devices));
         resources.register(member::close);
+        network.register(member.name(), member::pid);
         add(member);
         return member;
     }
@@ -316,9 +320,17 @@ public final class FaultCluster extends Members<ClusterMember> implements Closea
         blockLinks((from, to) -> (members.indexOf(from) + 1) % members.size() != members.indexOf(to));
     }
 
+    /** Returns once each blocked link has held back data, so a partition that affects nobody fails the test. */
     private void blockLinks(BiPredicate<ClusterMember, ClusterMember> which) {
         assertTrue(proxies, "a partition needs withProxies()");
-        network.block(which);
+        var links = new ArrayList<Link>();
+        for (var from : running()) {
+            for (var to : running()) {
+                if (from != to && which.test(from, to)) links.add(network.link(from.name(), to.name()));
+            }
+        }
+        links.forEach(Link::block);
+        Await.until("the partition holds back data", () -> links.stream().allMatch(Link::hasHeldBack));
         faults.record(Kind.PARTITION);
     }
 

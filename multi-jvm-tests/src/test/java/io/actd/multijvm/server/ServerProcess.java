@@ -23,7 +23,7 @@ public class ServerProcess extends ExternalMember {
 
     /** Starts the program without waiting. */
     protected ServerProcess(ServerConfig config, Path logFile) {
-        super(config.commandLine(), config.environment(), logFile);
+        super(withWatchdog(config.commandLine()), config.environment(), logFile);
         this.config = config;
     }
 
@@ -42,7 +42,7 @@ public class ServerProcess extends ExternalMember {
     /** Starts the stopped server with other settings, without waiting. */
     public void relaunch(ServerConfig other) {
         config = other;
-        relaunch(other.commandLine(), other.environment());
+        relaunch(withWatchdog(other.commandLine()), other.environment());
     }
 
     /** The flags, the ports and the directory. */

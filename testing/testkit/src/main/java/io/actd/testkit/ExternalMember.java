@@ -11,11 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * A process of actd or etcd that can be stopped and started again with the same command line.
+ * A process of actd, of etcd or of an application that can be stopped and started again with the same command line.
  *
- * <p>No process outlives the test JVM: a shutdown hook kills those that still run.
+ * <p>A shutdown hook kills the processes that still run when the test's JVM exits. One that was started
+ * {@link #withWatchdog} also ends if that JVM is killed.
  */
 public class ExternalMember implements AutoCloseable {
     /** The exit code of a process killed by SIGKILL. */
@@ -25,6 +27,18 @@ public class ExternalMember implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 180));
 
     private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(2);
+
+    /**
+     * Runs its arguments, and kills that process at the end of standard input. Only the test's JVM holds the other end
+     * of that pipe. A third process must do this, because a killed JVM runs no shutdown hook, and a paused member
+     * notices nothing. It ignores the signals that a terminal or a build server sends to the whole process group.
+     */
+    private static final String WITH_WATCHDOG = """
+            exec 3<&0
+            (trap '' HUP INT QUIT TERM; read -r line <&3; kill -KILL $$) >/dev/null 2>&1 &
+            exec "$@" 3<&- </dev/null
+            """;
+
     private static final Set<ExternalMember> RUNNING = ConcurrentHashMap.newKeySet();
 
     static {
@@ -53,6 +67,12 @@ public class ExternalMember implements AutoCloseable {
         this.log = LogLines.fromEndOf(logFile);
         this.process = launch();
         RUNNING.add(this);
+    }
+
+    /** Returns a command line whose process cannot outlive this JVM. It needs a POSIX shell. */
+    public static List<String> withWatchdog(List<String> commandLine) {
+        return Stream.concat(Stream.of("sh", "-c", WITH_WATCHDOG, "actd-watchdog"), commandLine.stream())
+                .toList();
     }
 
     private Process launch() {
@@ -84,7 +104,7 @@ public class ExternalMember implements AutoCloseable {
     }
 
     /** Starts the stopped process with another command line and other additional variables, without waiting. */
-    protected void relaunch(List<String> commandLine, Map<String, String> environment) {
+    public void relaunch(List<String> commandLine, Map<String, String> environment) {
         command.command(commandLine);
         command.environment().clear();
         command.environment().putAll(System.getenv());

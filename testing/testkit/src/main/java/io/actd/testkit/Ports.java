@@ -38,6 +38,19 @@ public final class Ports {
         return IntStream.generate(Ports::free).limit(count).toArray();
     }
 
+    /** Returns the first of {@code count} consecutive ports, each as by {@link #free()}. */
+    public static synchronized int freeRange(int count) {
+        if (count >= BLOCK_SIZE) throw new IllegalArgumentException("too many ports: " + count);
+        int first = free();
+        int last = first;
+        while (last - first + 1 < count) {
+            int port = free();
+            if (port != last + 1) first = port;
+            last = port;
+        }
+        return first;
+    }
+
     /** Returns a port on which no process listens, and which no running test JVM has handed out recently. */
     public static synchronized int free() {
         try {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public final class TcpProxy implements Closeable {
 
         /** Holds back all data from now on. */
         public void block() {
-            if (opened.getCount() > 0) return;
+            if (isBlocked()) return;
             heldBack = false;
             opened = new CountDownLatch(1);
         }
@@ -48,18 +49,41 @@ public final class TcpProxy implements Closeable {
             opened.countDown();
         }
 
+        /** Returns whether the link holds data back. */
+        public boolean isBlocked() {
+            return opened.getCount() > 0;
+        }
+
         /** Returns whether the link has held back any data since it was blocked. */
         public boolean hasHeldBack() {
             return heldBack;
         }
 
-        /**
-         * Delays all data from now on, and limits the bandwidth that the link's connections share. A bandwidth of 0 is
-         * unlimited.
-         */
-        public void shape(Duration delay, long bitsPerSecond) {
+        /** Delays all data from now on. */
+        public void delay(Duration delay) {
             this.delay = delay;
+        }
+
+        /** Limits the bandwidth that the link's connections share. A bandwidth of 0 is unlimited. */
+        public void throttle(long bitsPerSecond) {
             this.bitsPerSecond = bitsPerSecond;
+        }
+
+        /** Sets both the {@link #delay} and the {@linkplain #throttle bandwidth}. */
+        public void shape(Duration delay, long bitsPerSecond) {
+            delay(delay);
+            throttle(bitsPerSecond);
+        }
+
+        /** Returns whether the link is blocked, delayed or throttled. */
+        public boolean hasFault() {
+            return isBlocked() || delay.isPositive() || bitsPerSecond > 0;
+        }
+
+        /** Ends all faults. */
+        public void heal() {
+            shape(Duration.ZERO, 0);
+            open();
         }
 
         /** Waits for as long as these bytes occupy the link, after those of other connections. */
@@ -82,6 +106,9 @@ public final class TcpProxy implements Closeable {
     /** The links that the data of one connection passes. */
     public record Route(Link toServer, Link toClient) {}
 
+    /** Like TCP's window, this limits the delayed data of one direction of a connection. */
+    private static final int WINDOW_BYTES = 4 << 20;
+
     private final ServerSocket serverSocket;
     private final Function<Socket, Optional<Route>> router;
     private final Link ownLink = new Link();
@@ -90,7 +117,7 @@ public final class TcpProxy implements Closeable {
     private volatile boolean rejecting;
 
     /**
-     * Starts listening on a free port. All connections pass the one link that {@link #pause} blocks.
+     * Starts listening on a free port.
      *
      * @param target the URL of the server
      */
@@ -126,6 +153,11 @@ public final class TcpProxy implements Closeable {
         return "http://" + serverSocket.getInetAddress().getHostAddress() + ":" + serverSocket.getLocalPort();
     }
 
+    /** Returns the port of {@link #url}. */
+    public int port() {
+        return serverSocket.getLocalPort();
+    }
+
     private void accept() {
         while (!serverSocket.isClosed()) {
             try {
@@ -140,9 +172,14 @@ public final class TcpProxy implements Closeable {
 
     private void serve(Socket client) {
         try (client) {
-            var route = rejecting ? null : router.apply(client).orElse(null);
-            if (route == null) return;
+            if (rejecting) return;
+            // Clients try many times a second while a server is down, and finding a route can be expensive.
             var server = new Socket(target.getHost(), target.getPort());
+            var route = router.apply(client).orElse(null);
+            if (route == null) {
+                server.close();
+                return;
+            }
             sockets.add(server);
             Thread.ofVirtual().start(() -> copy(server, client, route.toClient()));
             copy(client, server, route.toServer());
@@ -156,6 +193,7 @@ public final class TcpProxy implements Closeable {
     /** Copies bytes until either side closes its socket. A blocked link also holds back the end of the stream. */
     private void copy(Socket from, Socket to, Link link) {
         var buffer = new byte[1 << 16];
+        var window = new Semaphore(WINDOW_BYTES);
         try (from;
                 to) {
             to.setTcpNoDelay(true);
@@ -163,10 +201,12 @@ public final class TcpProxy implements Closeable {
             while (true) {
                 int length = from.getInputStream()
                         .read(buffer, 0, link.bitsPerSecond == 0 ? buffer.length : Link.PACKET_BYTES);
+                ownLink.awaitOpen();
                 link.awaitOpen();
                 if (length > 0) link.transmit(length);
                 if (length > 0 && link.delay.isPositive()) {
-                    delivery = deliverLater(Arrays.copyOf(buffer, length), to, link.delay, delivery);
+                    window.acquire(length);
+                    delivery = deliverLater(Arrays.copyOf(buffer, length), to, link.delay, delivery, window);
                     continue;
                 }
                 if (delivery != null) delivery.join();
@@ -180,7 +220,8 @@ public final class TcpProxy implements Closeable {
         }
     }
 
-    private static Thread deliverLater(byte[] data, Socket to, Duration delay, @Nullable Thread previous) {
+    private static Thread deliverLater(
+            byte[] data, Socket to, Duration delay, @Nullable Thread previous, Semaphore window) {
         return Thread.ofVirtual().start(() -> {
             try {
                 Thread.sleep(delay);
@@ -188,6 +229,8 @@ public final class TcpProxy implements Closeable {
                 to.getOutputStream().write(data);
             } catch (IOException | InterruptedException e) {
                 // the connection was closed
+            } finally {
+                window.release(data.length);
             }
         });
     }

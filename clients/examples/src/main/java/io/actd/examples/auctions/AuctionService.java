@@ -4,7 +4,6 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.pekko.embedded.EmbeddedStore;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
@@ -24,9 +23,9 @@ public final class AuctionService {
 
     private AuctionService() {}
 
-    /** Starts the node. The script {@code run-auctions} sets its environment variables. */
+    /** Starts the node. The script {@code run-auctions} selects {@code auctions.conf}, and sets its variables. */
     public static void main(String[] args) {
-        var config = ConfigFactory.load("auctions");
+        var config = ConfigFactory.load();
         var system = ActorSystem.create(Behaviors.empty(), "auctions", config);
 
         // The coordinator reads the remembered entities from the journal, and has no lease to wait for.
@@ -45,8 +44,7 @@ public final class AuctionService {
         sharding.init(Entity.of(Auction.TYPE, Auction::create));
         ShardedDaemonProcess.get(system)
                 .init(ResultsWorker.Command.class, "results", ResultsWorker.MAX_WORKERS, ResultsWorker::create);
-        ClusterSingleton.get(system)
-                .init(SingletonActor.of(Janitor.create(), "janitor").withProps(DispatcherSelector.blocking()));
+        ClusterSingleton.get(system).init(SingletonActor.of(Janitor.create(), "janitor"));
 
         var config = system.settings().config();
         return Http.get(system)

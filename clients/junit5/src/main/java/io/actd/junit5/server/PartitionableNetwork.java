@@ -8,7 +8,10 @@ import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.peer.Reachability;
 import java.util.Collection;
 
-/** Wraps a member's peer network. While partitioned, it drops every message in both directions. */
+/**
+ * Silences a member inside the test's JVM, by dropping every message from and to its peers. This imitates a kill, a
+ * pause and a partition, because neither a signal nor a proxy can tell the members of one process apart.
+ */
 final class PartitionableNetwork {
     private volatile boolean partitioned;
 

@@ -16,8 +16,8 @@ import java.util.LinkedHashMap;
  * Runs an {@link EmbeddedServer} as a process, which the test controls through a connection on loopback. Unlike the
  * client API, that connection needs neither a quorum nor credentials.
  *
- * <p>Each command is a line: {@code status}, {@code partitioned BOOLEAN} or {@code advance NANOSECONDS}. The response
- * is the member's status after the command.
+ * <p>Each command is a line: {@code status} or {@code advance NANOSECONDS}. The response is the member's status after
+ * the command.
  */
 final class ServerMain {
     private ServerMain() {}
@@ -36,6 +36,7 @@ final class ServerMain {
         // It stays open until the exit, so that a failure is in the log before the test notices it.
         var control = new Socket("127.0.0.1", Integer.parseInt(args[0]));
         var server = new EmbeddedServer(flags, System.getProperty("actd.log"));
+        Runtime.getRuntime().addShutdownHook(new Thread(server::close, "actd-stop"));
         System.out.println("serving client traffic"); // the test awaits this line, which the log level may suppress
         serve(server, control);
         Runtime.getRuntime().halt(0);
@@ -48,7 +49,6 @@ final class ServerMain {
             var words = line.split(" ", 2);
             switch (words[0]) {
                 case "status" -> {}
-                case "partitioned" -> server.setPartitioned(Boolean.parseBoolean(words[1]));
                 case "advance" -> server.advanceClock(Duration.ofNanos(Long.parseLong(words[1])));
                 default -> throw new IOException("unknown command: " + line);
             }
