@@ -172,8 +172,9 @@ class EmbeddedStoreIT extends EmbeddedStoreTestBase {
     }
 
     @Test
-    void applicationOccupiesItsDispatchers_memberStillStops() throws Exception {
+    void applicationSerializesMessagesAndOccupiesItsDispatchers_memberServesAndStops() throws Exception {
         var node = start(1, SINGLE + """
+                pekko.actor.serialize-messages = on
                 pekko.actor.default-dispatcher { executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 1 }
                 pekko.actor.default-blocking-io-dispatcher.thread-pool-executor.fixed-pool-size = 1
                 """);
