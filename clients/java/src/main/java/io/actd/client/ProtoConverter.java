@@ -21,8 +21,8 @@ import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /** Converts between the types of this package and etcd's protobuf messages. */
 final class ProtoConverter {
@@ -164,11 +164,10 @@ final class ProtoConverter {
 
     static Result.TxnResult txnResult(TxnRequest request, TxnResponse response) {
         var ops = response.getSucceeded() ? request.getSuccessList() : request.getFailureList();
-        var results = IntStream.range(0, response.getResponsesCount())
-                .mapToObj(i -> result(ops.get(i), response.getResponses(i)))
-                .toList();
+        var results = new Result[response.getResponsesCount()];
+        for (int i = 0; i < results.length; i++) results[i] = result(ops.get(i), response.getResponses(i));
         return new Result.TxnResult(
-                response.getSucceeded(), results, response.getHeader().getRevision());
+                response.getSucceeded(), List.of(results), response.getHeader().getRevision());
     }
 
     private static Result result(RequestOp request, ResponseOp response) {

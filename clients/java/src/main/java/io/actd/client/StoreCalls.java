@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /** The KV and Lease RPCs as futures, which complete on a network thread. */
 final class StoreCalls {
@@ -130,7 +129,8 @@ final class StoreCalls {
         var idempotency = isReadOnly(txn)
                 ? Idempotency.READ_ONLY
                 : idempotent ? Idempotency.IDEMPOTENT : Idempotency.AT_MOST_ONCE;
-        var distinct = PutOptions.ofAll(txn).distinct().toList();
+        var distinct = new ArrayList<PutOptions>(1);
+        PutOptions.addDistinct(txn, distinct);
         if (distinct.size() > 1) {
             throw new IllegalArgumentException(
                     "the puts of a transaction must have the same TTL, and all or none must have a sequential key");
@@ -230,10 +230,14 @@ final class StoreCalls {
             return new PutOptions(put.ttl().plusNanos(999_999_999).toSeconds(), put.sequential());
         }
 
-        static Stream<PutOptions> ofAll(Op op) {
-            if (op instanceof Op.Put put) return Stream.of(of(put));
-            if (!(op instanceof Op.Txn txn)) return Stream.empty();
-            return Stream.concat(txn.then().stream(), txn.otherwise().stream()).flatMap(PutOptions::ofAll);
+        static void addDistinct(Op op, List<PutOptions> found) {
+            if (op instanceof Op.Put put) {
+                var options = of(put);
+                if (!found.contains(options)) found.add(options);
+            } else if (op instanceof Op.Txn txn) {
+                for (var nested : txn.then()) addDistinct(nested, found);
+                for (var nested : txn.otherwise()) addDistinct(nested, found);
+            }
         }
 
         Metadata headers() {
