@@ -167,6 +167,7 @@ public final class ActdJournal extends AsyncWriteJournal {
                         + " delete the snapshot if it is obsolete");
             }
             gaps.set(id, highest, from);
+            found.getResult(0).first().ifPresent(stored -> commits.recovered(id, stored));
             keys.life(id, found.getResult(0), found.getResult(2)).ifPresent(actor::livesWhile);
             var loaded = actor.snapshot().orElse(null);
             if (loaded == null) return completedStage(highest);

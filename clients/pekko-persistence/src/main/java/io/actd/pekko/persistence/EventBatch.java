@@ -159,15 +159,20 @@ final class EventBatch {
      * Writes the batch if it continues the stored events. A new entity also requires that no tags of a deleted one
      * remain.
      *
+     * @param modRevision that of the highest sequence number while it is {@link #previous}; 0 if it is not known
      * @param positions for each tag, the number of events that precede this batch in its revision; updated
      */
-    Op.Txn txn(JournalKeys keys, Map<String, Integer> positions) {
+    Op.Txn txn(JournalKeys keys, long modRevision, Map<String, Integer> positions) {
         var highest = keys.highest(id);
         var conditions = new ArrayList<>(life);
-        conditions.addAll(
-                previous == 0
-                        ? List.of(highest.isAbsent(), keys.tagsOf(id).all().isAbsent())
-                        : List.of(highest.hasValue(JournalKeys.hex(previous))));
+        if (previous == 0) {
+            conditions.add(highest.isAbsent());
+            conditions.add(keys.tagsOf(id).all().isAbsent());
+        } else if (modRevision == 0) {
+            conditions.add(highest.hasValue(JournalKeys.hex(previous)));
+        } else {
+            conditions.add(highest.hasModRevision(modRevision));
+        }
         long last = lastWrite().last;
         var puts = new ArrayList<Op>();
         for (var write : writes) puts.add(Op.put(keys.events(id).at(write.last), write.value));

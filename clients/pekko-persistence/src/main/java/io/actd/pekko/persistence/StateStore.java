@@ -61,6 +61,7 @@ final class StateStore
     private final long writer = new SecureRandom().nextLong();
     private final PerIdSequencer sequencer = new PerIdSequencer();
     private final StateLives lives = new StateLives();
+    private final LastWrites lastWrites = new LastWrites();
 
     StateStore(ExtendedActorSystem system, ActdStore shared) {
         this.shared = shared;
@@ -137,9 +138,31 @@ final class StateStore
                 && (revision == old.revision() + 1 || (old.isEmpty() && revision <= old.revision()));
     }
 
-    /** @param change makes the new payload from the tag of the stored one */
+    /**
+     * Needs no read if the key is still as this plugin has last written it.
+     *
+     * @param change makes the new payload from the tag of the stored one
+     */
     private CompletionStage<Done> write(String id, long revision, Function<String, Payload> change) {
-        return sequencer.then(id, () -> store.get(states + id).thenCompose(found -> {
+        return sequencer.then(id, () -> {
+            var last = lastWrites.get(id, revision - 1);
+            if (last == null) return readAndWrite(id, revision, change);
+            shared.checkNotRestored();
+            var payload = change.apply(last.tag()).asState(revision, writer);
+            var metadata = last.metadata();
+            return replace(
+                            id,
+                            last.modRevision(),
+                            last.tag(),
+                            metadata == null ? payload : payload.withMetadata(metadata))
+                    .exceptionallyCompose(failure -> failure.getCause() instanceof ConcurrentModificationException
+                            ? readAndWrite(id, revision, change)
+                            : CompletableFuture.failedStage(failure));
+        });
+    }
+
+    private CompletionStage<Done> readAndWrite(String id, long revision, Function<String, Payload> change) {
+        return store.get(states + id).thenCompose(found -> {
             shared.checkNotRestored();
             found.ifPresent(key -> lives.requireSame(id, key));
             var state = found.map(StoredState::of).orElse(StoredState.NONE);
@@ -154,7 +177,7 @@ final class StateStore
                     found.map(KeyValue::modRevision).orElse(0L),
                     old.tag(),
                     state.followedBy(change.apply(old.tag()).asState(revision, writer)));
-        }));
+        });
     }
 
     private CompletionStage<Done> replace(String id, long modRevision, String oldTag, Payload payload) {
@@ -171,6 +194,13 @@ final class StateStore
         if (modRevision > 0) txn = txn.idempotent();
         return txn.commit().handle((done, failure) -> {
             if (failure != null) throw SizeLimits.explain(failure, "the state of " + id, value.length());
+            if (done.succeeded()) {
+                lastWrites.put(
+                        id,
+                        new LastWrites.Write(payload.revision(), done.revision(), payload.tag(), payload.metadata()));
+            } else {
+                lastWrites.remove(id);
+            }
             // The key already has this value if the first response was lost.
             if (done.succeeded()
                     || done.getResult(0).first().map(KeyValue::value).equals(Optional.of(value))) {

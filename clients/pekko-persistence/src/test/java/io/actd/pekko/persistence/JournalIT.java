@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import io.actd.client.Bytes;
+import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Store;
@@ -13,6 +15,9 @@ import io.actd.junit5.ActdTest;
 import io.actd.testkit.TestSize;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
@@ -166,6 +171,49 @@ class JournalIT {
         assertTrue(failure.contains("another writer"), failure);
         assertEquals(3, Ledger.write(next, "c"));
         assertEquals(List.of("a", "b", "c"), replayed("twice", Recovery.create()));
+    }
+
+    @Test
+    void writerOnAnotherNode_failsTheEntityThatWroteLast(ActdCluster cluster) throws Exception {
+        var old = Ledger.of(system, "moved");
+        Ledger.write(old, "a");
+        var other = start(cluster);
+        try {
+            assertEquals(2, Ledger.write(Ledger.of(other, "moved"), "b"));
+        } finally {
+            other.terminate();
+        }
+        String failure = Ledger.ask(old, new Ledger.Write(List.of("lost")));
+        assertTrue(failure.contains("another writer"), failure);
+        assertEquals(List.of("a", "b"), replayed("moved", Recovery.create()));
+    }
+
+    @Test
+    void manyConcurrentWrites_shareRequestsAndGetTheirOwnResults(Store store) {
+        var keys = new JournalKeys("many/");
+        var commits = new GroupCommit(store.async(), keys);
+        var first = List.of(new EventBatch.Write(1, Bytes.of("event"), Map.of()));
+        var revisions = IntStream.range(0, 1500)
+                .mapToObj(i -> EventBatch.split("p" + i, i % 7 == 0 ? 5 : 0, first))
+                .map(batches -> commits.commit(batches.getFirst()).toCompletableFuture())
+                .toList();
+        var stored = revisions.stream().map(CompletableFuture::join).toList();
+        var entries = store.getAll(Keys.prefix(keys.idIndex())).keyValues().stream()
+                .collect(Collectors.toMap(KeyValue::key, KeyValue::modRevision));
+        for (int i = 0; i < stored.size(); i++) {
+            assertEquals(i % 7 == 0, stored.get(i) == 0);
+            assertEquals(entries.getOrDefault(keys.idEntry("p" + i).from(), 0L), stored.get(i));
+        }
+        assertTrue(Set.copyOf(stored).size() < stored.size() / 2, "the groups were refused and sent again singly");
+    }
+
+    @Test
+    void highestSequenceNumberWrittenAgain_entityContinues(Store store) throws Exception {
+        var ledger = Ledger.of(system, "rewritten");
+        Ledger.write(ledger, "a");
+        store.put(new JournalKeys("pekko/").highest("rewritten").from().toString(), JournalKeys.hex(1));
+        assertEquals(2, Ledger.write(ledger, "b"));
+        assertEquals(List.of("a", "b"), replayed("rewritten", Recovery.create()));
     }
 
     @Test

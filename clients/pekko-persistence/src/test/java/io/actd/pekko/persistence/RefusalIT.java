@@ -9,6 +9,7 @@ import io.actd.client.RoleQuota;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
+import io.actd.pekko.ActdStore;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -47,6 +48,7 @@ class RefusalIT {
 
     @AfterEach
     void close() {
+        ActdStore.get(system).store().close(); // the shutdown would wait for the store to end the session
         system.terminate();
         system.getWhenTerminated().toCompletableFuture().join();
     }

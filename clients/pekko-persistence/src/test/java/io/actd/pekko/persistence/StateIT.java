@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.client.Keys;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
@@ -97,6 +98,21 @@ class StateIT {
                 ExecutionException.class, () -> get(other.upsertObject("again", 3, "has seen only the delete", "")));
         get(store.upsertObject("again", 3, "three", ""));
         get(other.upsertObject("again", get(other.getObject("again")).revision() + 1, "moved", ""));
+    }
+
+    @Test
+    void otherNodeHasWritten_staleWriteFailsAndRecoveredOneMovesTheTag() throws Exception {
+        var other = new StateStore((ExtendedActorSystem) system, ActdStore.get(system));
+        get(store.upsertObject("moved", 1, "one", "first"));
+        get(other.upsertObject("moved", 2, "two", "second"));
+        assertThrows(ExecutionException.class, () -> get(store.upsertObject("moved", 2, "stale", "first")));
+        assertEquals("two", get(store.getObject("moved")).value().orElseThrow());
+        get(store.upsertObject("moved", 3, "three", "third"));
+        get(store.upsertObject("moved", 4, "four", "fourth"));
+        var tagged = ActdStore.get(system).store().getAll(Keys.prefix("pekko/state-tag/")).keyValues().stream()
+                .map(entry -> entry.key().toString())
+                .filter(key -> key.endsWith("\0moved"));
+        assertEquals(List.of("pekko/state-tag/fourth\0moved"), tagged.toList());
     }
 
     /** Pekko's API for Java lacks this effect. */
