@@ -6,5 +6,6 @@
   <dependencies>
     <dependency><groupId>${toolkit.group}</groupId><artifactId>${toolkit}-persistence-tck_2.13</artifactId><version>${toolkit.version}</version></dependency>
     <dependency><groupId>${toolkit.group}</groupId><artifactId>${toolkit}-persistence-query_2.13</artifactId><version>${toolkit.version}</version></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.3.1</version></dependency>
   </dependencies>
 </project>
