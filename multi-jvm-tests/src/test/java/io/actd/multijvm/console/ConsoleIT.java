@@ -372,7 +372,7 @@ class ConsoleIT extends ConsoleTestBase {
         browser.sees("#state", "Deleted");
         open("keys?key=/apps/shop-state/Customer|ann");
         browser.click("#detail a", "Decode");
-        browser.sees("#state", "Revision 1", "Customer", "JSON", "{\"name\": \"Ann\"}");
+        browser.sees("#state", "Version 1", "Customer", "JSON", "{\"name\": \"Ann\"}");
         browseEvents();
         seeEventInHistory();
     }

@@ -91,7 +91,7 @@ export function Entity({ prefix, id, to }) {
     <//>
     ${hidden.length > 0 && html`<p class="notice warn">Your roles do not allow you to read this entity's ${new Intl.ListFormat('en').format(hidden)}.</p>`}
     <${Loaded} query=${state}>${object => object && html`<${Card} id="state" title="Durable state">
-      <${StoredObject} key=${object.version} label="Revision ${count(object.version)}" object=${object} />
+      <${StoredObject} key=${object.version} label="Version ${count(object.version)}" object=${object} />
     <//>`}<//>
     <${Loaded} query=${snapshot}>${object => object && html`<${Card} id="snapshot" title="Latest snapshot${object.count > 1 ? ` of ${count(object.count)}` : ''}">
       <${StoredObject} key=${object.key} label="After event ${count(sequenceNrOf(object.key.slice(-NUMBER_DIGITS)))}" object=${object} />

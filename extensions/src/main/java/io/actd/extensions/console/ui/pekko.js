@@ -206,5 +206,5 @@ const Ids = ({ prefix, folder, search, column, number }) => html`
 
 const Entities = properties => html`<${Ids} ...${properties} column="#Highest sequence number" number=${id => readSequenceNr(properties.prefix, id, HIGHEST)} />`;
 
-const States = properties => html`<${Ids} ...${properties} column="#Revision"
+const States = properties => html`<${Ids} ...${properties} column="#Version"
   number=${async id => (await read(keyRange(properties.folder + id), { keys_only: true })).kvs[0]?.version} />`;
