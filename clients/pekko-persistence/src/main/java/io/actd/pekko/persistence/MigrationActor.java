@@ -3,6 +3,7 @@ package io.actd.pekko.persistence;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
@@ -29,7 +30,7 @@ abstract class MigrationActor extends AbstractPersistentActor {
     /** The ID of {@link StartingPoint}. */
     static final String STARTING_POINT = "actd.migration-starting-point";
 
-    sealed interface Task {}
+    sealed interface Task extends NoSerializationVerificationNeeded {}
 
     record Recover() implements Task {}
 
