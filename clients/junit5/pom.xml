@@ -75,7 +75,7 @@
                 <delete dir="${bundle}"/>
                 <!-- These members use the JDK's TLS, and lack the features that call other gRPC servers. -->
                 <copy todir="${bundle}">
-                  <fileset dir="${lib}" excludes="*-boringssl-static-* *-epoll-* grpc-netty-* lz4-java-* rocksdbjni-*" includes="*.jar"/>
+                  <fileset dir="${lib}" excludes="*-boringssl-static-* *-epoll-* grpc-netty-* lz4-java-* proto-google-common-* rocksdbjni-*" includes="*.jar"/>
                 </copy>
                 <!-- Linux with glibc on x86-64 uses LevelDB. On the remaining platforms, the user adds the complete jar. -->
                 <zip destfile="${bundle}/rocksdbjni-${rocksdb.version}.jar" modificationtime="01/01/2000 12:00 PM">
@@ -84,6 +84,13 @@
                 <!-- LZ4's implementation in Java is fast enough for tests. -->
                 <zip destfile="${bundle}/lz4-java-${lz4.version}.jar" modificationtime="01/01/2000 12:00 PM">
                   <zipfileset excludes="**/liblz4-java.*" src="${lib}/lz4-java-${lz4.version}.jar"/>
+                </zip>
+                <!-- gRPC needs only these two packages of Google's common messages. -->
+                <pathconvert property="common.protos">
+                  <fileset dir="${lib}" includes="proto-google-common-*"/>
+                </pathconvert>
+                <zip destfile="${bundle}/proto-google-common-protos.jar" modificationtime="01/01/2000 12:00 PM">
+                  <zipfileset includes="com/google/api/ com/google/rpc/" src="${common.protos}"/>
                 </zip>
                 <pathconvert pathsep="${line.separator}" property="index">
                   <sort>
