@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.testkit.Polling;
+import java.time.Duration;
+import java.util.Optional;
 import io.actd.grpc.client.TlsOptions;
 import io.actd.node.Actd;
 import io.actd.testkit.MemberFlags;
@@ -68,8 +71,11 @@ class ManagementRoutesTest {
 
     @Test
     void noLogin_getsOnlyTheHealthChecks() throws Exception {
-        assertEquals(200, send(anonymous, request(PLAIN + "/alive")).statusCode());
-        assertEquals(200, send(anonymous, request(PLAIN + "/ready")).statusCode());
+        for (var path : new String[] {"/alive", "/ready"}) { // Pekko fails a check that takes over a second
+            Polling.await(path, Duration.ofMinutes(1), () -> Optional.of(
+                            anonymous.sendAsync(request(PLAIN + path).build(), HttpResponse.BodyHandlers.discarding()))
+                    .filter(response -> response.join().statusCode() == 200));
+        }
         for (var path : new String[] {MEMBERS, MEMBERS + "/" + SELF, MEMBERS + "/unknown"}) {
             var refused = send(anonymous, request(PLAIN + path));
             assertEquals(401, refused.statusCode(), path);

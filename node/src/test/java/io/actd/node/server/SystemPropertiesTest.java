@@ -56,6 +56,7 @@ class SystemPropertiesTest {
             pekko.management.http.routes.shop=shop.Routes
             pekko.management.health-checks.readiness-checks.shop=shop.Check
             actd.member.pekko.management.http.base-path=ops/store
+            actd.member.pekko.management.health-checks.check-timeout=1m
             """;
     private static final String MANAGEMENT = "http://127.0.0.1:" + Ports.free();
     private static final Properties ORIGINAL =
