@@ -87,7 +87,8 @@ final class ActdExtension
         var cluster = cluster(context);
         finish(context, cluster);
         var before = context.getStore(NAMESPACE).get(STATE_BEFORE_TEST); // null if an earlier extension has failed
-        if (before != null && !before.equals(cluster.administrativeState())) cluster.replace();
+        boolean changed = before != null && !before.equals(cluster.administrativeState());
+        if (changed || cluster.members().stream().anyMatch(ActdMember::wasWiped)) cluster.replace();
         cluster.conductor().heal();
     }
 

@@ -32,6 +32,8 @@ public final class ActdMember {
     /** Whether a fault was injected since the member was last seen to serve clients. */
     private boolean disturbed;
 
+    private boolean wiped;
+
     private AdministrativeState lastKnown = new AdministrativeState(0, "");
     private CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
@@ -105,6 +107,11 @@ public final class ActdMember {
         return disturbed || hasCrashed();
     }
 
+    /** Whether it has lost its data since the cluster was created. */
+    synchronized boolean wasWiped() {
+        return wiped;
+    }
+
     /** The current state, or that at the time of the kill. */
     synchronized AdministrativeState administrativeState() {
         if (server != null) lastKnown = new AdministrativeState(server.appliedIndex(), server.administrativeState());
@@ -114,6 +121,7 @@ public final class ActdMember {
     /** Kills the member. Its next start has an empty data directory, and bootstraps the cluster with that token. */
     synchronized void discardData(Path dir, String clusterToken) {
         kill();
+        wiped = false;
         flags.put(
                 "data-dir", dir.resolve(flags.get("name") + "-" + clusterToken).toString());
         flags.put("initial-cluster-token", clusterToken);
@@ -182,6 +190,7 @@ public final class ActdMember {
     public synchronized void wipe() {
         kill();
         stopping.join();
+        wiped = true;
         Directories.delete(Path.of(requireNonNull(flags.get("data-dir"))));
     }
 

@@ -52,7 +52,9 @@ class TestConductorIT {
     @AfterAll
     static void assertOnlyTheNodesOfTheClassRemain(TestConductor conductor) {
         assertEquals(List.of(a, b), conductor.nodes());
-        assertEquals(4, ProcessHandle.current().descendants().count(), "two nodes and their watchdogs");
+        await(
+                "two nodes and their watchdogs",
+                () -> ProcessHandle.current().descendants().count() == 4);
     }
 
     private static void tell(ActdNode node, String line) throws IOException {

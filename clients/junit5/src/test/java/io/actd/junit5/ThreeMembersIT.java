@@ -11,9 +11,12 @@ import io.actd.client.Store;
 import io.actd.client.StoreException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Tests the faults that a test can inject, and their end after each test. */
 @ActdTest(members = 3)
@@ -103,6 +106,26 @@ class ThreeMembersIT {
             store.put("b", "2");
             member.heal();
             assertEquals("2", await(client, "b"));
+        }
+    }
+
+    @Nested
+    @Tag("slow")
+    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+    class Wipe {
+        @Test
+        @Order(1)
+        void majorityWiped_isLeftDown(ActdCluster cluster, Store store) {
+            store.put("order/3", "open");
+            assertTrue(store.get("order/3").isPresent());
+            cluster.member("m1").wipe();
+            cluster.member("m2").wipe();
+        }
+
+        @Test
+        @Order(2)
+        void majorityWasWiped_clusterIsEmpty(Store store) {
+            assertTrue(store.get("order/3").isEmpty());
         }
     }
 }
