@@ -1,6 +1,7 @@
 package io.actd.pekko.persistence;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
+import static java.util.concurrent.CompletableFuture.failedStage;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -155,7 +156,9 @@ public final class EventSourcedCleanup {
     public CompletionStage<Done> deleteAllEvents(String persistenceId, boolean resetSequenceNumber) {
         if (!checksRecovery) return endLife(persistenceId, resetSequenceNumber, false);
         return recovery.read(persistenceId).thenCompose(entity -> {
-            if (entity.newestSnapshot().isEmpty()) return endLife(persistenceId, resetSequenceNumber, false);
+            if (entity.newestSnapshot().isEmpty()) {
+                return deleteEntity(persistenceId, resetSequenceNumber); // it may be saving its first snapshot
+            }
             if (resetSequenceNumber) throw RecoveryCheck.refusal(persistenceId, "its snapshots would remain");
             if (entity.highest() > entity.replacedTo()) throw eventsNeeded(persistenceId, entity);
             return deleteTo(persistenceId, entity.highest(), entity.life());
@@ -207,17 +210,27 @@ public final class EventSourcedCleanup {
      * Like {@link #deleteAll(String)}, but can keep the sequence number and the revision of a durable state.
      *
      * @param resetSequenceNumber whether the next event has the number 1. Otherwise it follows the deleted ones, and
-     *     three keys remain.
+     *     three keys remain. Keeping it is refused if the snapshots are in another store or under another prefix,
+     *     because an entity that starts during the call could recover from one.
      */
     public CompletionStage<Done> deleteAll(String persistenceId, boolean resetSequenceNumber) {
-        return endLife(persistenceId, resetSequenceNumber, true)
-                .thenCompose(done -> deleteSeparateSnapshots(persistenceId, resetSequenceNumber))
+        if (checksRecovery && !resetSequenceNumber && separateSnapshots != null) {
+            return failedStage(new IllegalStateException("nothing was deleted, because " + persistenceId
+                    + " could recover from a snapshot while that is deleted after its events. Reset the sequence number,"
+                    + " or keep the entity stopped until the call has succeeded and use withoutRecoveryCheck()"));
+        }
+        return deleteEntity(persistenceId, resetSequenceNumber)
                 .thenCompose(done -> states.deleteState(persistenceId, resetSequenceNumber));
     }
 
     /** Calls {@link #deleteAll(String, boolean)} for each ID. */
     public CompletionStage<Done> deleteAll(List<String> persistenceIds, boolean resetSequenceNumber) {
         return bulk.forEach(persistenceIds, id -> deleteAll(id, resetSequenceNumber));
+    }
+
+    private CompletionStage<Done> deleteEntity(String id, boolean resetSequenceNumber) {
+        return endLife(id, resetSequenceNumber, true)
+                .thenCompose(done -> deleteSeparateSnapshots(id, resetSequenceNumber));
     }
 
     private CompletionStage<Done> deleteSeparateSnapshots(String id, boolean resetSequenceNumber) {

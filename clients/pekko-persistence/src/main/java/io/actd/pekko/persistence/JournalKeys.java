@@ -66,7 +66,8 @@ record JournalKeys(String prefix) {
 
     /**
      * Holds until a cleanup ends the entity's present life, even one that keeps the sequence number. Such a cleanup
-     * writes the {@link #idEntry} again, which only entities of the first release can lack.
+     * writes the {@link #idEntry} again. An entity of the first release can lack that key, and its life then ends only
+     * with a reset.
      *
      * @return empty if the entity has had no event
      */

@@ -325,7 +325,14 @@ class CleanupIT {
         Ledger.ask(writer, new Ledger.Save("ab"));
         var reader = ledger("", snapshots);
         assertEquals(List.of("snapshot ab"), Ledger.ask(reader, Ledger.Ask.EVENTS));
-        join(new EventSourcedCleanup(system, "actd.journal", snapshots).deleteAll("p", reset));
+        var ofPlugins = new EventSourcedCleanup(system, "actd.journal", snapshots);
+        if (snapshots.equals("separate") && !reset) {
+            var before = stored();
+            assertFails("could recover from a snapshot", ofPlugins.deleteAll("p", false));
+            assertEquals(before, stored());
+            ofPlugins = ofPlugins.withoutRecoveryCheck();
+        }
+        join(ofPlugins.deleteAll("p", reset));
         assertEquals(reset ? 0 : 3, stored().size());
         assertChangeNothing(writer, reader);
         assertWriteFails(reader);
