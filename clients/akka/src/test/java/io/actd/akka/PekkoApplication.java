@@ -60,6 +60,7 @@ final class PekkoApplication implements AutoCloseable {
               remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
               remote.artery.bind.bind-timeout = 1m
               cluster { gossip-interval = 200ms, leader-actions-interval = 200ms, jmx.enabled = off }
+              projection.management { ask-timeout = 20s, operation-timeout = 1m }
               persistence {
                 journal.plugin = actd.journal
                 snapshot-store.plugin = actd.snapshot

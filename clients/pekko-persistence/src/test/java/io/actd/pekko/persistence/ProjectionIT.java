@@ -59,6 +59,7 @@ import org.junit.jupiter.api.Test;
 class ProjectionIT {
     static final String SETTINGS = """
             pekko.projection.restart-backoff { min-backoff = 20ms, max-backoff = 50ms }
+            pekko.projection.management { ask-timeout = 20s, operation-timeout = 1m }
             actd.projection.status-interval = 20ms
             pekko.projection.at-least-once.save-offset-after-duration = 1m
             """;

@@ -77,7 +77,6 @@ class ProjectionToolingIT {
     static void open(ActdCluster cluster) {
         system = Adapter.toTyped(JournalIT.start(cluster, ProjectionIT.SETTINGS + """
                 pekko.projection.restart-backoff.max-restarts = 3
-                pekko.projection.management { ask-timeout = 20s, operation-timeout = 1m }
                 pekko.test.single-expect-default = 1m
                 """));
         store = ActdStore.get(system).store();
