@@ -24,6 +24,7 @@ import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 
 /** Compares {@code exactlyOnce} of ActdProjection and JdbcProjection. One worker reads a backlog by tag, and each event increments a counter. */
 final class ProjectionBench {
+    static final String ROW = "Projected events per second";
     static final String TAG = "backlog";
     static final int EVENTS = 20_000;
     private static final int COUNTERS = 100;
@@ -51,7 +52,7 @@ final class ProjectionBench {
         }
         double actdRate = JournalBench.median(ours);
         double jdbcRate = JournalBench.median(theirs);
-        System.out.printf("| Events per second, projection | %.0f | %.0f | %.2f |%n", actdRate, jdbcRate, actdRate / jdbcRate);
+        System.out.printf("| %s | %.0f | %.0f | %.2f |%n", ROW, actdRate, jdbcRate, actdRate / jdbcRate);
     }
 
     private static double onActd(ActorSystem<?> system, String run, int seconds) throws Exception {
