@@ -175,8 +175,14 @@ public final class ActdNode {
     /** Waits until the node has entered the barrier, and returns the file whose deletion lets it continue. */
     Path awaitBarrier(String barrier) {
         var file = ThisNode.barrierFile(barriers(), barrier);
-        return awaitWhileAlive(
-                "the barrier '" + barrier + "'", () -> Optional.of(file).filter(Files::exists));
+        try {
+            return awaitWhileAlive(
+                    "the barrier '" + barrier + "'", () -> Optional.of(file).filter(Files::exists));
+        } catch (AssertionError missing) {
+            var entered = ThisNode.enteredBarriers(barriers());
+            if (entered.isEmpty()) throw missing;
+            throw new AssertionError(missing.getMessage() + "; the node has entered " + entered, missing);
+        }
     }
 
     private <T> T awaitWhileAlive(String what, Supplier<Optional<T>> value) {

@@ -3,11 +3,13 @@ package io.actd.junit5;
 import io.actd.testkit.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,6 +18,7 @@ import java.util.Optional;
 public final class ThisNode {
     static final String NAME_PROPERTY = "actd-test-node";
     static final String BARRIERS_PROPERTY = "actd-test-barriers";
+    private static final String FILE_PREFIX = "at-";
 
     /** The test has the timeout, and kills the node when it ends. */
     private static final Duration WITHOUT_LIMIT = Duration.ofDays(365);
@@ -44,7 +47,18 @@ public final class ThisNode {
 
     /** A node creates this file and waits until the test deletes it. No fault of a link affects a file. */
     static Path barrierFile(Path dir, String barrier) {
-        return dir.resolve("at-" + URLEncoder.encode(barrier, StandardCharsets.UTF_8));
+        return dir.resolve(FILE_PREFIX + URLEncoder.encode(barrier, StandardCharsets.UTF_8));
+    }
+
+    /** The names of the barriers that have their file in this directory. */
+    static List<String> enteredBarriers(Path dir) {
+        try (var files = Files.list(dir)) {
+            return files.map(file -> file.getFileName().toString().substring(FILE_PREFIX.length()))
+                    .map(name -> URLDecoder.decode(name, StandardCharsets.UTF_8))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String property(String name) {

@@ -154,6 +154,11 @@ class TestConductorIT {
 
         conductor.blackhole("c", "a", Direction.SEND);
         c.restart();
+        c.awaitBarrier("started");
+        c.kill();
+        var elsewhere = assertThrows(AssertionError.class, () -> conductor.enterBarrier("misspelled", "c"));
+        assertTrue(elsewhere.toString().contains("the node has entered [started]"), elsewhere::toString);
+        c.restart();
         conductor.enterBarrier("started", "c");
         send(c, a, "restarted");
         awaitHeldBack(cluster, "c", "a");
