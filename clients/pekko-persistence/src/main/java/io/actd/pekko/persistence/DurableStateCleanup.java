@@ -1,5 +1,6 @@
 package io.actd.pekko.persistence;
 
+import com.typesafe.config.ConfigFactory;
 import io.actd.pekko.ActdStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,10 +25,10 @@ public final class DurableStateCleanup {
     /**
      * Uses the store of the given plugin.
      *
-     * @throws com.typesafe.config.ConfigException if that is not a plugin of actd
+     * @throws com.typesafe.config.ConfigException unless that is actd's plugin for durable state
      */
     public DurableStateCleanup(ClassicActorSystemProvider system, String pluginId) {
-        this(system, ActdStore.forPlugin(system, pluginId));
+        this(system, NamedPlugins.storeOf(system, pluginId, ActdStateStoreProvider.class, ConfigFactory.empty()));
     }
 
     DurableStateCleanup(ClassicActorSystemProvider system, ActdStore store) {

@@ -59,7 +59,7 @@ public final class EventSourcedCleanup {
      * Uses the stores of the given plugins. A durable state is deleted only in the journal's store.
      *
      * @param snapshotPluginId empty if the entities have no snapshots in actd
-     * @throws com.typesafe.config.ConfigException if one of them is not a plugin of actd
+     * @throws com.typesafe.config.ConfigException unless they are actd's journal and actd's snapshot store
      */
     public EventSourcedCleanup(ClassicActorSystemProvider system, String journalPluginId, String snapshotPluginId) {
         this(system, journalPluginId, snapshotPluginId, ConfigFactory.empty());
@@ -75,8 +75,10 @@ public final class EventSourcedCleanup {
             ClassicActorSystemProvider system, String journalPluginId, String snapshotPluginId, Config config) {
         this(
                 system,
-                ActdStore.forPlugin(system, journalPluginId, config),
-                ActdStore.forPlugin(system, snapshotPluginId.isEmpty() ? journalPluginId : snapshotPluginId, config),
+                NamedPlugins.storeOf(system, journalPluginId, ActdJournal.class, config),
+                snapshotPluginId.isEmpty()
+                        ? ActdStore.forPlugin(system, journalPluginId, config)
+                        : NamedPlugins.storeOf(system, snapshotPluginId, ActdSnapshotStore.class, config),
                 ActdStore.forPlugin(system, journalPluginId, config),
                 !snapshotPluginId.isEmpty());
     }

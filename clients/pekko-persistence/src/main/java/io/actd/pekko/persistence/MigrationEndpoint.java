@@ -47,9 +47,9 @@ final class MigrationEndpoint {
         this.system = system;
         this.plugins = plugins;
         var config = system.settings().config();
-        this.isActdJournal = config.getString(plugins.journal() + ".class").equals(ActdJournal.class.getName());
+        this.isActdJournal = NamedPlugins.classOf(config, plugins.journal()).equals(ActdJournal.class.getName());
         this.isActdSnapshotStore =
-                config.getString(plugins.snapshotStore() + ".class").equals(ActdSnapshotStore.class.getName());
+                NamedPlugins.classOf(config, plugins.snapshotStore()).equals(ActdSnapshotStore.class.getName());
         this.queries = PersistenceQuery.get(system).getReadJournalFor(ReadJournal.class, plugins.readJournal());
         this.adapters = Persistence.get(system).adaptersFor(plugins.journal());
         if (isActdJournal

@@ -90,7 +90,8 @@ final class ProjectionControl {
         if (!supported
                 || current.filter(own -> !own.getClass().isInstance(offset)).isPresent()) {
             throw new IllegalArgumentException("the offset of " + offsetKey
-                    + " must be a TimestampOffset, or of the type of its envelopes' offsets, not " + offset);
+                    + " must be a TimestampOffset, or a Sequence or a SliceOffset as in its envelopes, not the "
+                    + offset.getClass().getSimpleName() + " " + offset);
         }
         if (offset instanceof SliceOffset slice && current.isPresent()) {
             slice.checkEntityType(SliceOffset.of(current.get()).entityType());

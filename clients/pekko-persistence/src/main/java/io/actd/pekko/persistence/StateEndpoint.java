@@ -40,7 +40,7 @@ final class StateEndpoint {
     StateEndpoint(ActorSystem system, String pluginId) {
         this.system = system;
         this.pluginId = pluginId;
-        this.isJdbc = system.settings().config().getString(pluginId + ".class").equals(JDBC);
+        this.isJdbc = NamedPlugins.classOf(system.settings().config(), pluginId).equals(JDBC);
         this.store =
                 DurableStateStoreRegistry.get(system).getDurableStateStoreFor(DurableStateUpdateStore.class, pluginId);
     }

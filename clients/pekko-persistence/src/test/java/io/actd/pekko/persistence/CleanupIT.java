@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.ConfigException;
 import io.actd.client.AsyncStore;
 import io.actd.client.Bytes;
 import io.actd.client.CallInterceptor;
@@ -141,6 +142,19 @@ class CleanupIT {
             deleteAll("p-1");
             assertEquals(others, stored());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "separate, actd.journal, must be an ActdJournal",
+        "actd.query, actd.snapshot, must be an ActdJournal",
+        "actd.journal, actd.state, must be an ActdSnapshotStore",
+        "actd.jornal, actd.snapshot, no plugin has this ID"
+    })
+    void pluginOfAnotherKind_isRefused(String journal, String snapshots, String reason) {
+        var refusal = assertThrows(ConfigException.class, () -> new EventSourcedCleanup(system, journal, snapshots));
+        assertTrue(refusal.getMessage().contains(reason), refusal::getMessage);
+        assertThrows(ConfigException.class, () -> new DurableStateCleanup(system, journal));
     }
 
     @Test

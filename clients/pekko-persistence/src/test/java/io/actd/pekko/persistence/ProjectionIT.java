@@ -248,7 +248,8 @@ class ProjectionIT {
 
     @Test
     void storeIsUnreachable_idleWorkerHasALag() {
-        var config = ConfigFactory.parseString("actd.endpoints = [\"http://127.0.0.1:1\"]");
+        // Its error could otherwise reach the log during another test, which expects none.
+        var config = ConfigFactory.parseString("actd.endpoints = [\"http://127.0.0.1:1\"], pekko.loglevel = OFF");
         var isolated = ActorSystem.create("isolated", config);
         try {
             var status = new StatusReporter(ActdStore.get(isolated), "status");
