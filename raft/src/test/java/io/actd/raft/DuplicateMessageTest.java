@@ -25,6 +25,7 @@ class DuplicateMessageTest {
     }
 
     // §5.3: appends are retried indefinitely, even after the commit, until every follower has all entries.
+    // §5.5: this includes a follower that has crashed.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void peerLacksCommittedEntry_appendIsRetriedIndefinitely(boolean respondedBefore) {
@@ -65,6 +66,7 @@ class DuplicateMessageTest {
         assertEquals(List.of(), node.committed());
     }
 
+    // §5.3, §5.5: a successful append shows that the logs are equal only up to its last entry.
     @Test
     void duplicateAppendAfterLaterOnes_acknowledgesOnlyItsEntries() {
         var node = SingleNodeFixture.inTerm(1);
@@ -89,6 +91,7 @@ class DuplicateMessageTest {
         assertEquals(List.of(ack(acknowledged)), node.sent(Message.class));
     }
 
+    // §5.5: a request that arrives twice has no effect the second time.
     @Test
     void duplicateVoteRequest_isPersistedOnce() {
         var node = SingleNodeFixture.inTerm(1).receive(SingleNodeFixture.requestVote(2, 2, EntryId.ZERO));

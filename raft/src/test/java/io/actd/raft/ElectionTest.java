@@ -96,6 +96,7 @@ class ElectionTest {
     }
 
     // §5.2: to begin an election, a follower increments its term, votes for itself and requests votes.
+    // §5.1: terms are consecutive, and each begins with an election. §5.4.1: a request describes the candidate's log.
     @Test
     void electionStarts_incrementsTermAndRequestsVotes() {
         var node = SingleNodeFixture.of(
@@ -123,6 +124,7 @@ class ElectionTest {
 
     // §5.2: once a candidate wins, it sends heartbeat messages to all to establish its authority (here: its first
     // entry, §8).
+    // Thesis §6.4: that entry is empty, and a new leader appends it at once.
     @Test
     void elected_sendsAppendToAllPeers() {
         var node = SingleNodeFixture.inTerm(0).elect();
@@ -131,6 +133,7 @@ class ElectionTest {
     }
 
     // §5.2: each server votes for at most one candidate in a given term, first come first served.
+    // Figure 2: a candidate that asks again gets the same vote again.
     @Test
     void alreadyVotedInTerm_grantsOnlySameCandidate() {
         var node = SingleNodeFixture.inTerm(1).receive(requestVote(2, 2, EntryId.ZERO));
@@ -169,6 +172,7 @@ class ElectionTest {
     }
 
     // §5.2: with a split vote each candidate will time out and start a new election in a later term.
+    // §5.1: the term of the split vote ends without a leader.
     @Test
     void splitVote_newElectionInLaterTerm() {
         var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
@@ -190,6 +194,7 @@ class ElectionTest {
     }
 
     // §5.1: servers retry RPCs if they do not receive a response in a timely manner.
+    // §5.5: this includes requests to a server that has crashed.
     @Test
     void voteResponseMissing_retriesOnceSelfVoteIsDurable() {
         var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote);
@@ -226,6 +231,7 @@ class ElectionTest {
     }
 
     // Figure 3, Election Safety: at most one leader can be elected in a given term.
+    // §5.1, §5.2: a leader that hears of another one in its term has found a bug.
     @Test
     void twoLeadersInOneTerm_violatesInvariant() {
         var node = SingleNodeFixture.leader();
@@ -250,6 +256,7 @@ class ElectionTest {
     }
 
     // §6: servers disregard RequestVote when they believe a current leader exists, within the minimum election timeout.
+    // Thesis §4.2.3 has the same rule. Normal elections begin after that timeout, so they are not affected.
     @Test
     void recentLeaderContact_voteRequestIsIgnored() {
         var node = SingleNodeFixture.inTerm(1);
@@ -294,6 +301,7 @@ class ElectionTest {
                 node.sent(RequestVote.class));
     }
 
+    // Thesis §9.6.
     @Test
     void preVoteDeniedByMajority_staysInTerm() {
         var node = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
@@ -332,6 +340,7 @@ class ElectionTest {
         assertEquals(RoleName.FOLLOWER, node.raft.role());
     }
 
+    // Thesis §9.6: a pre-vote is denied to a candidate whose log is not up-to-date.
     @Test
     void preVoteDeniedToHigherId_continuesCampaign() {
         var node = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(4, 0, 0), config -> config, 1, 4)
@@ -351,7 +360,8 @@ class ElectionTest {
         assertEquals(1, node.raft.currentTerm());
     }
 
-    // Faults.md 17: members that still hear the leader would otherwise wait for an election timeout.
+    // Not in thesis §6.2: a leader that steps down also asks another member to campaign.
+    // Members that still hear the leader would otherwise wait for an election timeout.
     @Test
     void leaderLosesQuorum_sendsTimeoutNowToMostAdvancedVoter() {
         var node = SingleNodeFixture.leader().propose("x");
@@ -375,6 +385,7 @@ class ElectionTest {
                         .toList());
     }
 
+    // Thesis §6.2.
     @Test
     void leaderHearsMajority_staysLeader() {
         var node = SingleNodeFixture.leader();
@@ -421,6 +432,7 @@ class ElectionTest {
         assertEquals(RoleName.LEADER, group.raft(2).role());
     }
 
+    // Not in thesis §4.1: a member that denies a vote only because of its own term postpones its next election.
     // Member 3 knows only the voters 1, 2 and 3, so member 4 hears of its terms only in denials.
     @ParameterizedTest
     @ValueSource(ints = {0, 15, 20, 25, 30, 35, 40, 45, 50, 55, 60})
@@ -440,6 +452,7 @@ class ElectionTest {
         assertEquals(RoleName.LEADER, group.raft(4).role());
     }
 
+    // Not in thesis §4.1: a member postpones its election for an unknown candidate, but only once in a term.
     @Test
     void unknownCandidateKeepsAsking_postponesOnlyOneElection() {
         var group = TestGroup.tuned(SingleNodeFixture::noPreVote, 1, 2, 3).elect(1);

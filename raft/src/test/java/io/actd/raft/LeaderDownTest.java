@@ -66,6 +66,7 @@ class LeaderDownTest {
         assertEquals(2, node.receive(node.heartbeat(1)).on(DOWN).raft.leader());
     }
 
+    // Unlike in §5.2, the first timeout is not random: with pre-vote, followers campaign in the order of their IDs.
     @Test
     void leaderIsSilent_campaignsInItsTurnAfterTheElectionTimeout() {
         var node = follower(1L, 2L, 3L, 4L, 5L);

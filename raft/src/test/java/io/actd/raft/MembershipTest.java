@@ -101,6 +101,7 @@ class MembershipTest {
 
     // Thesis §4.2.1: a new server first joins as a non-voting member; the leader replicates to it but does not count
     // it.
+    // §6 has the same rule.
     @Test
     void learner_receivesLogButDoesNotCountForCommit() {
         var node = SingleNodeFixture.leader().change("learner 4");
@@ -126,6 +127,7 @@ class MembershipTest {
         assertTrue(node.lastSent(Message.RequestVoteResponse.class).granted());
     }
 
+    // §6, thesis §4.2.2: a removed leader steps down once its removal is committed, not earlier.
     // Not in the paper: in a group of two, the other voter must learn that it is alone, and a single message may be
     // lost.
     @Test
@@ -144,6 +146,7 @@ class MembershipTest {
         assertEquals(RoleName.FOLLOWER, node.tick(1).raft.role());
     }
 
+    // Thesis §4.1: if a change takes effect only after its commit, that commit must be on disk.
     // If one of two voters is removed, the other must know that durably before the removed one learns of it.
     @Test
     void changeCommitted_leaderPublishesItOnlyOnceCommitIsDurable() {
@@ -163,6 +166,7 @@ class MembershipTest {
         assertTrue(node.sent(AppendEntries.class).stream().anyMatch(m -> m.leaderCommit() == 2));
     }
 
+    // Thesis §4.1: if a change takes effect only after its commit, that commit must be on disk.
     @Test
     void changeCommitted_followerAppliesItOnlyOnceCommitIsDurable() {
         var change = new Entry(1, 1, Entry.Type.CONF_CHANGE, TestStateMachine.payload("remove 2"));
@@ -193,6 +197,7 @@ class MembershipTest {
     }
 
     // Thesis §4.1: the new membership applies. An entry may already be on its smaller majority.
+    // §6: clients are served during the change.
     @Test
     void memberRemoved_commitIndexIsRecomputed() {
         var node = SingleNodeFixture.leader();
@@ -211,6 +216,7 @@ class MembershipTest {
 
     // Thesis §4.2.3: removed servers must not disrupt the group. But an unknown member may still belong to it, so it
     // gets a response.
+    // §6 has the first rule, and thesis §4.1 the second.
     @Test
     void voteRequestFromNonMember_isGrantedButDoesNotDisruptLeader() {
         var node = SingleNodeFixture.inTerm(1).receive(SingleNodeFixture.requestVote(9, 2, EntryId.ZERO));
@@ -334,6 +340,7 @@ class MembershipTest {
         assertEquals(List.of("a", "b"), group.commands(3));
     }
 
+    // Thesis §3.10: the old leader steps down because of the new term, which ends the transfer.
     @Test
     void transfereeBecomesLeader_transferIsReportedComplete() {
         var node = SingleNodeFixture.leader().on(new Event.TransferLeadership(2));

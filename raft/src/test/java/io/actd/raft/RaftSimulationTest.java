@@ -14,11 +14,13 @@ class RaftSimulationTest {
     private static final String REPLAY = "mvn -pl raft test -Dtest=RaftSimulationTest -Dactd.seed=";
     private static final int NEW_SEEDS = 10;
 
+    // §5.6: safety does not depend on timing.
     @Test
     void threeVotersWithRandomFaults_keepAllInvariants() {
         run(3);
     }
 
+    // §5.3: all available members eventually apply every committed entry. §5.6: safety does not depend on timing.
     @Test
     void fiveVotersWithRandomFaults_keepAllInvariants() {
         run(5);

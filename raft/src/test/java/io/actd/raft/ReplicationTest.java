@@ -29,6 +29,7 @@ class ReplicationTest {
     }
 
     // §5.3: the leader appends the command to its log, then sends AppendEntries to all peers in parallel.
+    // Thesis §10.2.1: it writes to its own disk meanwhile.
     @Test
     void proposal_isReplicatedInParallelWithLocalWrite() {
         var node = SingleNodeFixture.leader();
@@ -42,6 +43,7 @@ class ReplicationTest {
     }
 
     // §5.3: a log entry is committed once the leader that created it has replicated it on a majority.
+    // §5.4.2: this holds because the entry is of the leader's own term.
     @Test
     void entryOnMajority_isCommittedOnce() {
         var node = SingleNodeFixture.leader().propose("a", "b");
@@ -49,6 +51,7 @@ class ReplicationTest {
         assertEquals(List.of(2L, 3L), node.committed());
     }
 
+    // §5.3, thesis §10.2.1: the leader counts itself only for entries that are on its disk.
     @Test
     void localWritePending_leaderDoesNotCountItself() {
         var node = SingleNodeFixture.leader();
@@ -60,6 +63,7 @@ class ReplicationTest {
         assertEquals(List.of(2L), node.committed());
     }
 
+    // Thesis §10.2.1.
     @Test
     void majorityWithoutLeader_commitsAndAppliesBeforeTheLocalWrite() {
         var node = SingleNodeFixture.leader();
@@ -91,6 +95,7 @@ class ReplicationTest {
     }
 
     // §5.3: once a follower learns that an entry is committed, it applies it, in log order.
+    // §5.4.3: it applies no entry that is not committed.
     @Test
     void followerLearnsCommit_appliesInOrder() {
         var node = follower(1);
@@ -107,6 +112,7 @@ class ReplicationTest {
     }
 
     // §5.3: a follower whose log lacks the preceding entry rejects the new entries.
+    // Thesis §10.2.2: so pipelined appends that arrive out of order do no harm.
     @Test
     void previousEntryMissing_rejectsWithConflictHint() {
         var node = follower(5, 1, 1, 4, 4);
@@ -127,6 +133,7 @@ class ReplicationTest {
     }
 
     // Figure 2: only a conflicting entry causes truncation; a delayed message must not remove later entries.
+    // §5.4.3: the proof of Leader Completeness relies on this.
     @Test
     void lateAppend_truncatesNothing() {
         var node = follower(3, 1, 3, 3, 3);
@@ -235,6 +242,7 @@ class ReplicationTest {
         assertEquals(1, node.lastSent(AppendEntriesResponse.class).matchIndex());
     }
 
+    // Figure 2, persistent state.
     @Test
     void vote_isSentOnlyOnceDurable() {
         var node = follower(1);
@@ -248,6 +256,7 @@ class ReplicationTest {
         assertTrue(node.lastSent(Message.RequestVoteResponse.class).granted());
     }
 
+    // Figure 2, persistent state.
     @Test
     void termNotYetDurable_sendsNoMessage() {
         var node = follower(1);
@@ -331,6 +340,7 @@ class ReplicationTest {
 
     // ---- flow control
 
+    // Figure 2: a leader that has entries from a follower's nextIndex on sends them.
     @Test
     void probing_oneMessageAtATime() {
         var node = SingleNodeFixture.leader().propose("a").propose("b");
@@ -344,6 +354,7 @@ class ReplicationTest {
                         .toList());
     }
 
+    // Figure 2, thesis §10.2.2: the leader sends the next append before the last one is acknowledged.
     @Test
     void windowFull_waitsForAcknowledgement() {
         var node = SingleNodeFixture.leader(window(2, 1 << 20, 1 << 20));
@@ -368,6 +379,7 @@ class ReplicationTest {
         assertEquals(List.of(2L, 3L, 4L), indices(node, 2));
     }
 
+    // Thesis §10.2.2: a message has a maximum number of bytes.
     @Test
     void largeBatch_isSplitIntoMessages() {
         var node = SingleNodeFixture.leader(window(100, 1 << 20, 70)).propose("a", "b", "c", "d", "e");
@@ -379,6 +391,7 @@ class ReplicationTest {
                         .toList());
     }
 
+    // §5.1, thesis §10.2.2: after a loss, the leader resends from the last entry on which both logs agree.
     @Test
     void fullWindowLost_heartbeatResponseTriggersResend() {
         var node = SingleNodeFixture.leader(window(1, 1, 1 << 20)).propose("a");
@@ -389,6 +402,7 @@ class ReplicationTest {
         assertEquals(List.of(2L), indices(node, 2));
     }
 
+    // Thesis §10.2.2: after a loss, the leader goes back to the last entry on which both logs are known to agree.
     @Test
     void peerUnreachable_isProbedFromMatchIndex() {
         var node = SingleNodeFixture.leader().propose("a").propose("b");
@@ -407,6 +421,7 @@ class ReplicationTest {
 
     // ---- proposals
 
+    // §5.1, thesis §6.2: only the leader handles requests and manages the log.
     @Test
     void proposalOnFollower_isForwardedOnlyIfLeaderIsKnown() {
         var node = follower(1);

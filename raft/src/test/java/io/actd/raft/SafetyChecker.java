@@ -68,9 +68,11 @@ final class SafetyChecker {
         log.start = node.disk().snapshot().id();
         log.entries.clear();
         log.entries.addAll(node.disk().entries());
+        // §5.1: a member keeps its current term across a crash.
         require(node.raft().currentTerm() == node.disk().hardState().currentTerm(), "term survives", node.id());
         log.currentTerm = node.raft().currentTerm();
         log.commitIndex = node.raft().commitIndex();
+        // §5.4.3, Figure 2: lastApplied is never above commitIndex.
         require(node.store().appliedIndex() <= log.commitIndex, "applied was committed", node.id());
     }
 
@@ -79,10 +81,13 @@ final class SafetyChecker {
         HardState onDisk = from.disk().hardState();
         boolean preVoting = (message instanceof Message.RequestVote request && request.preVote())
                 || (message instanceof Message.RequestVoteResponse response && response.preVote());
+        // Figure 2: term, vote and log are on stable storage before a message depends on them.
         require(preVoting || message.term() <= onDisk.currentTerm(), "term durable before sent", message, onDisk);
         if (message instanceof Message.RequestVoteResponse response && response.granted() && !response.preVote()) {
             Long before = votes.putIfAbsent(new Ballot(response.from(), response.term()), response.to());
+            // §5.2: a member votes once in a term.
             require(before == null || before == response.to(), "one vote per term", message);
+            // Figure 2, persistent state.
             require(
                     onDisk.currentTerm() > response.term() || onDisk.votedFor() == response.to(),
                     "vote durable before sent",
@@ -95,11 +100,13 @@ final class SafetyChecker {
         if (message instanceof Message.AppendEntriesResponse response && !response.rejected()) {
             List<Entry> entries = from.disk().entries();
             long durable = from.disk().snapshot().index() + entries.size();
+            // Figure 2, persistent state.
             require(response.matchIndex() <= durable, "entries durable before acknowledged", message, durable);
             acknowledged(from, response);
         }
         if (message instanceof Message.AppendEntries append) {
             Long leader = leaderOfTerm.get(append.term());
+            // §5.4.1: entries flow only from the leader to its followers.
             require(leader != null && leader == append.from(), "entries come from the leader of their term", message);
         }
     }
@@ -124,6 +131,7 @@ final class SafetyChecker {
             case Effect.ReadReady ready -> {
                 Long floor = readFloor.remove(ready.readId());
                 require(floor != null, "a read completes once", ready);
+                // Thesis §6.4: a read sees everything that was committed before it began.
                 require(floor != null && ready.readIndex() >= floor, "reads are linearizable", ready, node.id());
             }
             case Effect.ReadDropped dropped -> require(readFloor.remove(dropped.readId()) != null, "dropped once");
@@ -144,6 +152,7 @@ final class SafetyChecker {
         Log log = log(node.id());
         for (Entry entry : persist.entries()) {
             if (entry.index() <= log.lastIndex()) {
+                // §5.3, Figure 3: a leader never overwrites or deletes entries in its own log.
                 require(node.raft().role() != Effect.RoleName.LEADER, "leader append-only", node.id(), entry.id());
                 log.entries
                         .subList((int) (entry.index() - log.start.index() - 1), log.entries.size())
@@ -154,6 +163,7 @@ final class SafetyChecker {
             var appended = new AppendedEntry(log.at(entry.index() - 1), entry);
             AppendedEntry before = everAppended.putIfAbsent(entry.id(), appended);
             if (before != null) {
+                // §5.3, Figure 3.
                 require(before.entry().equals(entry), "log matching, same entry", appended, before);
                 require(before.previous().equals(appended.previous()), "log matching, same past", appended, before);
             }
@@ -163,16 +173,20 @@ final class SafetyChecker {
 
     private void committed(TestNode node, Entry entry) {
         int position = (int) entry.index() - 1;
+        // §5.3, §5.4.3, Figure 2: entries are applied in the order of their indices.
         require(position <= committed.size(), "commits without gap", entry.id());
         if (position == committed.size()) {
             committed.add(new Committed(entry, node.raft().currentTerm()));
         }
+        // §5.4.3, Figure 3: no two members apply different entries at one index.
         require(committed.get(position).entry().equals(entry), "state machine safety", node.id(), entry.id());
     }
 
     void roleChanged(TestNode node, TestNode.Status change) {
         if (change.role() != Effect.RoleName.LEADER) return;
         Long before = leaderOfTerm.putIfAbsent(change.term(), node.id());
+        // §5.1, §5.2, Figure 3: a term has at most one leader.
+        // This also holds during membership changes (§6) and leadership transfers (thesis §3.10).
         require(before == null || before == node.id(), "election safety", change, node.id());
     }
 
@@ -182,6 +196,7 @@ final class SafetyChecker {
         for (int i = (int) log.start.index(); i < committed.size(); i++) {
             Committed old = committed.get(i);
             if (old.inTerm() < node.raft().currentTerm()) {
+                // §5.4.1, Figure 3: it has them when it is elected, also after a transfer (thesis §3.10).
                 require(
                         i + 1 <= log.lastIndex()
                                 && log.at(i + 1).equals(old.entry().id()),
@@ -227,9 +242,11 @@ final class SafetyChecker {
         }
         if (becameLeader) checkCompleteness(node);
         long term = node.raft().currentTerm();
+        // §5.1: the current term only grows.
         require(term >= log.currentTerm, "term monotonic", node.id());
         log.currentTerm = term;
         long commit = node.raft().commitIndex();
+        // Figure 2: commitIndex never decreases.
         require(commit >= log.commitIndex, "commit monotonic", node.id());
         if (commit > log.commitIndex && !becameLeader && node.raft().role() == Effect.RoleName.LEADER) {
             checkCannotBeOverwritten(log.at(commit));

@@ -96,6 +96,7 @@ class SnapshotAndReadTest {
     }
 
     // §7: each member compacts its log independently.
+    // It keeps the index and term of the last discarded entry, for the check of the next append.
     @Test
     void followerCompactsLog_acceptsLaterEntries() {
         var node = SingleNodeFixture.inTerm(1);
@@ -170,6 +171,7 @@ class SnapshotAndReadTest {
 
     // §7: the follower replaces its state with the snapshot and discards its log, which lacks the snapshot's last
     // entry.
+    // It adopts the snapshot's membership. §5.5: a request that arrives twice has no effect the second time.
     @Test
     void snapshotNewerThanLog_isInstalledThenAcknowledged() {
         var node = SingleNodeFixture.inTerm(3, 1, 1);
@@ -271,6 +273,7 @@ class SnapshotAndReadTest {
     }
 
     // §8: a leader must know the latest committed entries; it does once an entry of its own term is committed.
+    // Thesis §6.4: until then, reads wait.
     @Test
     void readBeforeFirstCommitInTerm_waits() {
         var node = SingleNodeFixture.inTerm(0).elect().on(new Event.ReadIndex(7));

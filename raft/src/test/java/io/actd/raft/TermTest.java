@@ -66,6 +66,7 @@ class TermTest {
 
     // §5.1: any message with a later term updates the receiver's term; candidates and leaders become followers
     // immediately.
+    // §5.2: so a candidate follows a leader of a later term.
     @ParameterizedTest
     @EnumSource
     void laterTermInAnyMessage_makesAFollowerOfThatTerm(RoleName role) {
@@ -84,6 +85,7 @@ class TermTest {
     }
 
     // §5.1: a request from an earlier term is rejected with the current term; §5.2: a candidate remains a candidate.
+    // §7: this includes a snapshot. §5.4.3: a member that has voted accepts no entries from an earlier leader.
     @ParameterizedTest
     @EnumSource
     void staleLeaderRequest_isRejectedAndChangesNothing(RoleName role) {
@@ -96,6 +98,7 @@ class TermTest {
         }
     }
 
+    // §5.1.
     @ParameterizedTest
     @EnumSource
     void staleVoteRequest_isDeniedAndChangesNothing(RoleName role) {

@@ -37,6 +37,7 @@ class TimeoutTest {
         }
     }
 
+    // §5.2, Figure 2.
     @Test
     void voteGiven_restartsTheElectionTimeout() {
         var node = SingleNodeFixture.inTerm(2).tick(9).receive(requestVote(2, 2, EntryId.ZERO));
@@ -44,6 +45,7 @@ class TimeoutTest {
         assertEquals(RoleName.FOLLOWER, node.tick(9).raft.role());
     }
 
+    // §5.2.
     @Test
     void voteDenied_doesNotRestartTheElectionTimeout() {
         var node = SingleNodeFixture.inTerm(2, 1).tick(9).receive(requestVote(2, 2, EntryId.ZERO));
@@ -61,6 +63,7 @@ class TimeoutTest {
                 RoleName.PRE_CANDIDATE, node.tick(MAX_TIMEOUT_TICKS - 9).raft.role());
     }
 
+    // §5.2.
     @Test
     void oldLeader_doesNotRestartTheElectionTimeout() {
         var node = SingleNodeFixture.inTerm(2).tick(9).receive(new Message.Heartbeat(2, 1, 1, 0, 0));
@@ -104,6 +107,7 @@ class TimeoutTest {
 
     // §5.2: a majority of the full cluster is needed, not of the responders. Each voter counts once, and learners
     // never.
+    // Thesis §4.2.1 has the rule for learners.
     @Test
     void fiveVoters_electionNeedsThreeDistinctVoters() {
         var node = candidate(Membership.of(Set.of(1L, 2L, 3L, 4L, 5L), Set.of(6L)));
@@ -142,6 +146,7 @@ class TimeoutTest {
     }
 
     // §5.6: with messages much faster than the election timeout a leader is kept.
+    // §5.1, §5.2: the winner leads for the rest of its term, which its heartbeats maintain.
     @Test
     void messagesArriveInTime_leaderIsKept() {
         var group = TestGroup.tuned(SingleNodeFixture::noPreVote, 1, 2, 3).elect(1);
@@ -151,6 +156,7 @@ class TimeoutTest {
     }
 
     // §5.6: after a leader crash, the group is unavailable for about one election timeout.
+    // §6: the rule that ignores vote requests while there is a leader does not delay this election.
     @Test
     void leaderGone_anotherLeadsAfterOneElectionTimeout() {
         LongStream.range(0, 50).forEach(seed -> {

@@ -37,6 +37,7 @@ class VoterChangeTest {
         assertEquals(2, node.change("voter 1").raft.lastEntry().index());
     }
 
+    // Thesis §4.2.2: a demoted leader transfers leadership, as a removed one does.
     @Test
     void electedWithOwnDemotionInLog_stepsDownServesAndCanLeadAgain() {
         var group = TestGroup.of(1, 2, 3).elect(1);
@@ -53,6 +54,7 @@ class VoterChangeTest {
         assertEquals(List.of("learner 2", "a", "voter 2"), group.commands(3));
     }
 
+    // Not in thesis §4.1: a vote response names the last entry that its sender knows to be committed.
     @Test
     void voterUnawareOfLeadersDemotion_learnsItFromVoteResponse() {
         var group = pair().elect(1);
@@ -63,6 +65,7 @@ class VoterChangeTest {
         assertEquals(RoleName.LEADER, group.raft(2).role());
     }
 
+    // Not in thesis §4.1: a vote request names the last entry that its sender knows to be committed.
     @Test
     void learnerUnawareOfPromotion_learnsItFromVoteRequestAndCampaigns() {
         var node = unawareLearner().receive(new Message.RequestVote(3, 1, 5, id(1, 1), true, false, id(1, 1)));
@@ -82,6 +85,7 @@ class VoterChangeTest {
         assertEquals(2, node.raft.commitIndex());
     }
 
+    // Thesis §4.1: a second change in the log shows that the first is committed.
     // Otherwise 3 and 2 could elect one leader, and 1 and 4 another.
     @Test
     void restartWithTwoChangesAndLostCommitIndex_appliesTheFirstInsteadOfCampaigning() {
@@ -95,6 +99,7 @@ class VoterChangeTest {
         assertEquals(Memberships.withLearner(THREE, 3), group.raft(3).membership());
     }
 
+    // Unlike in thesis §4.2.2, the leader of two voters transfers leadership before its removal is committed.
     @Test
     void leaderOfTwoRemoved_otherVoterCommitsThat() {
         var group = pair().elect(1);

@@ -206,6 +206,7 @@ class SnapshotInstallTest {
         });
     }
 
+    // §7: the state machine continues from the state in the snapshot, and older snapshots may be deleted.
     @Test
     void snapshotInstalled_notifiesActorsAndDeletesOldStore() {
         write(100);

@@ -262,6 +262,7 @@ class ClusterSnapshotTest {
         }
     }
 
+    // §7: a snapshot brings a new or very slow follower up to date.
     @Test
     void memberJoinsAfterLogCompaction_getsSnapshot() { // spec OP-36
         try (var cluster = TestCluster.ofThree(dir)) {
@@ -306,6 +307,7 @@ class ClusterSnapshotTest {
         }
     }
 
+    // §7: a follower that keeps up needs no snapshot.
     @Test
     void slowButConnectedFollower_getsNoSnapshot() {
         try (var cluster = TestCluster.ofThree(dir)) {
@@ -324,6 +326,7 @@ class ClusterSnapshotTest {
         }
     }
 
+    // §7: writes continue during a snapshot.
     @Test
     void writesAndCompactionDuringTransfer_followerCatchesUp() { // D4
         try (var cluster = TestCluster.ofThree(dir)) {

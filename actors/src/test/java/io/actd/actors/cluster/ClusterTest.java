@@ -217,6 +217,7 @@ class ClusterTest {
         }
     }
 
+    // §5.3: the leader applies a replicated entry and responds. Thesis §6.2: other members forward requests to it.
     @Test
     void putAtAnyMember_isVisibleToLinearizableReadsEverywhere() { // spec RG-1
         try (var cluster = TestCluster.ofThree(dir)) {
@@ -237,6 +238,7 @@ class ClusterTest {
         }
     }
 
+    // Thesis §6.4: no read returns a state older than that of an acknowledged write.
     @Test
     void leaderIsPartitioned_servesNoStaleRead() { // spec RG-1, RG-3
         try (var cluster = TestCluster.ofThree(dir)) {
@@ -264,6 +266,7 @@ class ClusterTest {
         }
     }
 
+    // §5.3: a command that is not on a majority is not acknowledged.
     @Test
     @Tag("slow")
     void leaderStaysPartitioned_failsRequestsAfterTimeout() { // spec LM-1, RG-3, errors.md §6

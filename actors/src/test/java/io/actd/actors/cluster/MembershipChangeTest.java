@@ -40,6 +40,8 @@ class MembershipChangeTest {
                 .build());
     }
 
+    // §6, thesis §4.1: the membership changes while the cluster runs, and a removed member stops after the commit.
+    // Thesis §4.2.1: a learner becomes a voter once it has caught up (in actd: to 90 % of the leader's log).
     @Test
     void learnerAdded_catchesUpIsPromotedAndRemoved() { // spec M-5, M-8, M-10, OP-36, OP-58
         try (var cluster = TestCluster.ofThree(dir)) {
@@ -200,6 +202,7 @@ class MembershipChangeTest {
         }
     }
 
+    // Thesis §3.10: leadership can be transferred to a more suitable member.
     @Test
     void leadershipTransfer_succeedsOnlyToReachableVoter() { // spec MT-12
         try (var cluster = TestCluster.ofThree(dir)) {
@@ -219,6 +222,7 @@ class MembershipChangeTest {
         }
     }
 
+    // Thesis §3.10.
     @Test
     void leaderStops_transfersLeadershipFirst() { // spec OP-62
         try (var cluster = TestCluster.ofThree(dir)) {

@@ -41,6 +41,7 @@ class WalQueueTest {
         return writer.receiveMessage().batch();
     }
 
+    // Thesis §10.2.2: entries that arrive during a write are written together.
     @Test
     void batchInFlight_laterWritesShareNextBatch() {
         persist(new HardState(3, 0, 0), 1, 2);

@@ -85,6 +85,7 @@ class SnapshotTransferTest {
         return IntStream.rangeClosed(1, TestSize.of(2, 6));
     }
 
+    // §7: a snapshot is sent in chunks, in order.
     @ParameterizedTest
     @MethodSource("seeds")
     void messagesLostAndDuplicated_snapshotIsDelivered(int seed) throws IOException {

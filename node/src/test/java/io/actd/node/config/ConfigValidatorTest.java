@@ -76,6 +76,7 @@ class ConfigValidatorTest {
                 + " --advertise-client-urls=http://a:1 --listen-client-urls=" + urls));
     }
 
+    // Among these rules is §5.6 of the Raft paper: the heartbeat interval must be far below the election timeout.
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -137,6 +137,7 @@ class WalTest {
         assertEquals(texts(entries(3, 7, 8, 3)), texts(recovery.entries()));
     }
 
+    // §7.
     @Test
     void receivedSnapshot_keepsEntriesAfterAMatchingEntry() {
         try (var wal = fixture.create(SMALL)) {
@@ -226,6 +227,7 @@ class WalTest {
         assertEquals(40, fixture.reopened(SMALL).entries().size());
     }
 
+    // §7: a member discards its log up to its snapshot.
     @Test
     void snapshot_coversEntriesAndReleasesSegments() throws IOException { // spec FM-28, FM-29
         var options = new WalOptions(SMALL.segmentBytes(), 2, WalMetrics.NONE, Runnable::run);

@@ -58,6 +58,7 @@ class SnapshotCodecTest {
         }
     }
 
+    // §7: writes continue during a snapshot.
     @Test
     void writesDuringEncoding_areNotInTheSnapshot() {
         var original = SampleStores.random(1, 42, 3);
@@ -77,6 +78,7 @@ class SnapshotCodecTest {
         assertEquals(before, SampleStores.records(received));
     }
 
+    // §7: a snapshot is not valid before its last chunk.
     @Test
     void beforeTheLastChunk_storeIsIncomplete() {
         var chunks = SampleStores.chunks(SampleStores.random(1, 42, 3), 100);
@@ -100,6 +102,7 @@ class SnapshotCodecTest {
         }
     }
 
+    // §7: a snapshot is sent in chunks, in order.
     @Test
     void chunkMissingDuplicatedOrSwapped_isRejected() {
         var chunks = SampleStores.chunks(SampleStores.random(3, 42, 3), 64);

@@ -138,6 +138,7 @@ class SimulationTest {
         assertNoneFailed(run(List.of(Plan.mixed(1798667240072L, 1)).iterator(), false));
     }
 
+    // Among the rules checked is thesis §6.4: a read runs only once its read index is applied.
     @Test
     @Tag("slow")
     void mixedFaultSeeds_violateNoInvariant() {
