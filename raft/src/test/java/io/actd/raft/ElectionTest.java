@@ -182,7 +182,7 @@ class ElectionTest {
         assertEquals(2, node.tick(10).raft.currentTerm());
     }
 
-    // Not in the paper: a denial indicates a split vote, so the next attempt starts early.
+    // Not in §5.2: a denial indicates a split vote, so the next attempt starts early.
     @Test
     void voteDenied_retriesWithinHalfAnElectionTimeout() {
         var node = SingleNodeFixture.inTerm(0).on(new Event.Campaign());

@@ -29,7 +29,7 @@ class ReplicationTest {
     }
 
     // §5.3: the leader appends the command to its log, then sends AppendEntries to all peers in parallel.
-    // Thesis §10.2.1: it writes to its own disk meanwhile.
+    // §5.1 says so of all requests. Thesis §10.2.1: the leader writes to its own disk meanwhile.
     @Test
     void proposal_isReplicatedInParallelWithLocalWrite() {
         var node = SingleNodeFixture.leader();
@@ -176,6 +176,7 @@ class ReplicationTest {
     }
 
     // §5.4.2: a leader commits only entries of its own term by counting replicas, older ones along with them.
+    // §5.3: committing an entry commits all entries before it.
     @Test
     void olderTermEntryOnMajority_commitsOnlyWithCurrentTermEntry() {
         var node = SingleNodeFixture.inTerm(2, 1, 2).elect();
@@ -231,6 +232,7 @@ class ReplicationTest {
     }
 
     // Figure 2, persistent state: updated on stable storage before responding.
+    // §5.3: so committed entries are durable.
     @Test
     void append_isAcknowledgedOnlyOnceDurable() {
         var node = follower(1);

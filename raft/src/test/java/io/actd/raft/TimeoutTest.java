@@ -72,6 +72,7 @@ class TimeoutTest {
     }
 
     // §5.2: each candidate draws a timeout when its election starts, and waits for it before it starts the next.
+    // §5.1: the terms of its elections are consecutive.
     @Test
     void eachElection_drawsNewTimeout() {
         var node = candidate(SingleNodeFixture.THREE);
@@ -119,7 +120,7 @@ class TimeoutTest {
         assertEquals(RoleName.LEADER, node.raft.role());
     }
 
-    // Not in the paper: a candidate that can no longer win abandons the election.
+    // Not in §5.2: a candidate that can no longer win abandons the election.
     @Test
     void votesDeniedByMajority_becomesFollower() {
         var node = candidate(SingleNodeFixture.THREE);
