@@ -57,7 +57,7 @@ class NemesisTest {
                 .results()
                 .map(row -> row.group(1))
                 // The simulation has its own slow disks, no data directories of etcd, and no standby.
-                .filter(name -> !name.equals("wal-in-sync") && !name.matches("(convert|standby)-.*"));
+                .filter(name -> !name.equals("wal-in-sync") && !name.matches("(convert|standby|store-reset)-.*"));
         assertEquals(names.toList(), Nemesis.FAILPOINTS);
     }
 
