@@ -147,7 +147,8 @@ class ArchitectureTest {
         var internal = Pattern.compile("(?m)^import (?:static )?([\\w.]+\\.(?:impl|internal)\\.[\\w.$]+)");
         var imports = matches(internal, sources("src", ".java"));
         imports.removeIf(name -> name.startsWith("io.actd.client.internal.")); // not a library
-        // ProjectionSpi needs these, because they are in the signatures through which Pekko's tooling reaches any projection.
+        // ProjectionSpi needs these, because they are in the signatures through which Pekko's tooling reaches any
+        // projection.
         var ofProjections = "org.apache.pekko.projection.internal.";
         assertEquals(Set.of(ofProjections + "ActorHandlerInit", ofProjections + "ManagementState"), imports);
     }
