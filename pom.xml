@@ -93,7 +93,7 @@
     <!-- That of pekko-serialization-jackson, whose Scala module refuses any other minor version. -->
     <jackson.version>2.21.6</jackson.version>
     <jjwt.version>0.13.0</jjwt.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>11.0</nimbus.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
     <!-- actd-junit5 is for JUnit 5 -->
