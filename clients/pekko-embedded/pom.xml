@@ -49,6 +49,11 @@
       <artifactId>actd-pekko-persistence</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- actd-embedded.conf configures it. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding_${scala.binary.version}</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.actd</groupId>
       <artifactId>actd-testkit</artifactId>
