@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.actd</groupId>
     <artifactId>actd-parent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>actd-protocol</artifactId>
   <name>actd protocol</name>

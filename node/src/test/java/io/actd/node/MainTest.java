@@ -75,10 +75,10 @@ class MainTest {
         var lines = out.toString(StandardCharsets.UTF_8).lines().toList();
         assertEquals("etcd Version: 3.7.5", lines.get(0));
         assertEquals(5, lines.size());
-        assertEquals("Git SHA: actd-0.6.0", lines.get(1));
+        assertEquals("Git SHA: actd-0.7.0", lines.get(1));
         assertTrue(lines.get(2).startsWith("Go Version: "));
         assertTrue(lines.get(3).startsWith("Go OS/Arch: "));
-        assertEquals("actd Version: 0.6.0", lines.get(4));
+        assertEquals("actd Version: 0.7.0", lines.get(4));
     }
 
     @ParameterizedTest

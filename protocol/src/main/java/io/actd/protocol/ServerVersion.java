@@ -16,7 +16,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     public static final String ETCD = "3.7.5";
 
     /** The release of actd. */
-    public static final String ACTD = "0.6.0";
+    public static final String ACTD = "0.7.0";
 
     /** The version of the last release. No older one can run in a cluster with this build. */
     public static final ServerVersion OLDEST_PEER = new ServerVersion(3, 7, 18, "0.6.0");
