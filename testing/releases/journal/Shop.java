@@ -77,6 +77,7 @@ public final class Shop {
         var settings = ConfigFactory.parseString("""
                 actd { endpoints = ["%s"], user = root, password = %s }
                 pekko.persistence { journal.plugin = actd.journal, snapshot-store.plugin = actd.snapshot }
+                old-state { class = io.actd.pekko.persistence.ActdStateStoreProvider, prefix = old/ }
                 """.formatted(arguments[0], arguments[1]));
         var system = ActorSystem.create("shop", settings.withFallback(ConfigFactory.load()));
         try {
