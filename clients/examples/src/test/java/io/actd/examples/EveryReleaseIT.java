@@ -1,6 +1,8 @@
 package io.actd.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.actd.node.Actd;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,12 +35,14 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.TimestampOffset;
 import org.apache.pekko.persistence.query.javadsl.DurableStateStoreQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.apache.pekko.projection.javadsl.ProjectionManagement;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -102,6 +107,10 @@ class EveryReleaseIT {
                 if (parts.contains("TagProjection")) assertContinuesTagProjection();
                 if (parts.contains("SliceProjection")) assertContinuesSliceProjection();
                 if (parts.contains("LargeSnapshot")) assertReadsLargeSnapshot();
+                if (parts.contains("GuardedSnapshot")) assertTrustsGuardedSnapshot();
+                if (parts.contains("KeptSequenceNumber")) assertContinuesDeletedEntity();
+                if (parts.contains("MigratedState")) assertContinuesMigratedState();
+                if (parts.contains("PausedWorker")) assertResumesPausedWorker();
             } finally {
                 system.terminate();
                 system.getWhenTerminated().toCompletableFuture().join();
@@ -138,6 +147,8 @@ class EveryReleaseIT {
         var expected = new ArrayList<>(List.of("till|1"));
         if (parts.contains("Tags")) expected.add("cart|1");
         if (parts.contains("LargeSnapshot")) expected.add("depot|1");
+        if (parts.contains("GuardedSnapshot")) expected.add("safe|1");
+        if (parts.contains("KeptSequenceNumber")) expected.add("kiosk|1");
         assertEquals(expected, all(journal().currentPersistenceIds()));
     }
 
@@ -152,9 +163,14 @@ class EveryReleaseIT {
     }
 
     @SuppressWarnings("unchecked")
-    private void assertContinuesStates() {
-        DurableStateUpdateStore<Object> states = DurableStateStoreRegistry.get(system)
+    private DurableStateUpdateStore<Object> states() {
+        return DurableStateStoreRegistry.get(system)
                 .getDurableStateStoreFor(DurableStateUpdateStore.class, "actd.state");
+    }
+
+    @SuppressWarnings("unchecked")
+    private void assertContinuesStates() {
+        var states = states();
         assertEquals(
                 new GetObjectResult<>(Optional.of("full"), 2),
                 states.getObject("shelf").toCompletableFuture().join());
@@ -189,6 +205,11 @@ class EveryReleaseIT {
     }
 
     private <E> void assertResumesAtThePear(String name, SourceProvider<Offset, E> source, Function<E, String> event) {
+        assertBeginsWithThePear(startProjection(name, source, event));
+    }
+
+    /** Returns the growing list of the events that it has handled. */
+    private <E> List<String> startProjection(String name, SourceProvider<Offset, E> source, Function<E, String> event) {
         var seen = new CopyOnWriteArrayList<String>();
         Adapter.spawnAnonymous(
                 system,
@@ -196,11 +217,59 @@ class EveryReleaseIT {
                         ProjectionId.of(name, "all"),
                         source,
                         (transaction, envelope) -> seen.add(event.apply(envelope))));
+        return seen;
+    }
+
+    private static void assertBeginsWithThePear(List<String> seen) {
         assertEquals(
                 "pear", Polling.await("an event", TIMEOUT, () -> seen.stream().findFirst()));
     }
 
     private void assertReadsLargeSnapshot() {
         assertEquals("[" + "x".repeat(1_600_000) + "] 2", recoverAndPersist("depot|1", "box"));
+    }
+
+    private void assertTrustsGuardedSnapshot() {
+        assertEquals("[two coins] 3", recoverAndPersist("safe|1", "coin"));
+    }
+
+    private void assertContinuesDeletedEntity() {
+        assertEquals("[] 3", recoverAndPersist("kiosk|1", "mint"));
+    }
+
+    private void assertContinuesMigratedState() {
+        assertEquals(
+                new GetObjectResult<>(Optional.of("3 hats"), 3),
+                states().getObject("rack").toCompletableFuture().join());
+        states().upsertObject("rack", 4, "4 hats", "moved")
+                .toCompletableFuture()
+                .join();
+        assertEquals(
+                new GetObjectResult<>(Optional.of("4 hats"), 4),
+                states().getObject("rack").toCompletableFuture().join());
+    }
+
+    private void assertResumesPausedWorker() {
+        var id = ProjectionId.of("timed", "all");
+        var offset = ActdProjection.readOffset(system, id).toCompletableFuture().join();
+        assertEquals(
+                Map.of("cart|1", 3L),
+                assertInstanceOf(TimestampOffset.class, offset.orElseThrow()).getSeen());
+
+        var source = EventSourcedProvider.<String>eventsByTag(Adapter.toTyped(system), "actd.query", "sale");
+        var seen = startProjection(id.name(), source, envelope -> envelope.event());
+        // Pekko repeats a call that comes before the worker has registered, but only after a timeout.
+        Polling.await(
+                "the worker",
+                TIMEOUT,
+                () -> Optional.ofNullable(ActdProjection.status(system, id.name())
+                        .toCompletableFuture()
+                        .join()
+                        .get(id.key())));
+        var management = ProjectionManagement.get(Adapter.toTyped(system));
+        assertTrue(management.isPaused(id).toCompletableFuture().join());
+        assertEquals(List.of(), seen);
+        management.resume(id).toCompletableFuture().join();
+        assertBeginsWithThePear(seen);
     }
 }
