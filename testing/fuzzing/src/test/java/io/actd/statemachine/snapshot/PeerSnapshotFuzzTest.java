@@ -10,6 +10,8 @@ import io.actd.fuzzing.FuzzTarget;
 import io.actd.fuzzing.SampleState;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.CompressedValue;
+import io.actd.persistence.backend.CorruptStoreException;
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
@@ -84,7 +86,7 @@ class PeerSnapshotFuzzTest extends FuzzTarget {
                         .putInt((int) crc.getValue());
                 restorer.add(chunk.flip(), at + length == stream.length);
             }
-        } catch (CorruptSnapshotException rejected) {
+        } catch (CorruptSnapshotException | CorruptStoreException rejected) { // SnapshotReceiver rejects it for both
             assertNull(backend.get(Bucket.META, bytes("consistent_index")), "the store looks complete");
             return null;
         }
@@ -98,6 +100,21 @@ class PeerSnapshotFuzzTest extends FuzzTarget {
         var header = new SnapshotHeader(CLUSTER_ID, new SnapshotMetadata(1, 1, bothRoles)).encode();
 
         assertNull(receive(header, header));
+    }
+
+    @Test
+    void compressedValueIsDamaged_isRejected() {
+        var value = new CompressedValue(10, 0, ByteBuffer.allocate(2));
+        var stream = ByteBuffer.allocate(original.length)
+                .put(new SnapshotHeader(CLUSTER_ID, metadata).encode())
+                .put(SnapshotEncoder.COMPRESSED)
+                .putInt(0)
+                .putInt(CompressedValue.HEADER_BYTES + value.block().remaining())
+                .put(value.header())
+                .put(value.block())
+                .array();
+
+        assertNull(receive(stream, stream));
     }
 
     @Test
