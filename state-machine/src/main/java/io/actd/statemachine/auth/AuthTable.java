@@ -1,5 +1,6 @@
 package io.actd.statemachine.auth;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.RecordCodec;
@@ -10,7 +11,10 @@ import io.actd.protocol.auth.User;
 import io.actd.statemachine.operation.Command;
 import io.actd.statemachine.operation.Operation;
 import io.actd.statemachine.operation.State;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -21,6 +25,7 @@ import java.util.function.Function;
 public final class AuthTable {
     private static final byte[] ENABLED = RecordCodec.utf8("authEnabled");
     private static final byte[] REVISION = RecordCodec.utf8("authRevision");
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
     private final BufferedBackend backend;
     private final SimpleTokens tokens;
@@ -77,11 +82,11 @@ public final class AuthTable {
     /** Replaces all users and roles at once. A user whose password has changed loses its tokens. */
     public void replace(boolean enabled, long revision, List<User> users, List<Role> roles) {
         var before = state;
-        for (var name : before.userNames()) backend.delete(Bucket.AUTH_USERS, RecordCodec.utf8(name));
-        for (var name : before.roleNames()) backend.delete(Bucket.AUTH_ROLES, RecordCodec.utf8(name));
+        delete(Bucket.AUTH_USERS, Set.copyOf(before.userNames()));
+        delete(Bucket.AUTH_ROLES, Set.copyOf(before.roleNames()));
         var next = AuthState.EMPTY.at(enabled, revision - 1);
-        for (var user : users) next = write(next, user);
-        for (var role : roles) next = write(next, role);
+        for (var user : inKeyOrder(users, User::getName)) next = write(next, user);
+        for (var role : inKeyOrder(roles, Role::getName)) next = write(next, role);
         backend.put(Bucket.AUTH, ENABLED, new byte[] {(byte) (enabled ? 1 : 0)});
         publishNextRevision(next);
         for (var name : before.userNames()) {
@@ -107,7 +112,7 @@ public final class AuthTable {
     }
 
     void removeUser(String name) {
-        backend.delete(Bucket.AUTH_USERS, RecordCodec.utf8(name));
+        delete(Bucket.AUTH_USERS, Set.of(name));
         publishNextRevision(state.withUser(name, null));
         tokens.removeAllOf(name);
     }
@@ -133,10 +138,30 @@ public final class AuthTable {
      * @param changed the users that had the role, already without it
      */
     void removeRole(String name, List<User> changed) {
-        backend.delete(Bucket.AUTH_ROLES, RecordCodec.utf8(name));
+        delete(Bucket.AUTH_ROLES, Set.of(name));
         var next = state.withRole(name, null);
         for (var user : changed) next = write(next, user);
         publishNextRevision(next);
+    }
+
+    /** Of several names that decode to the same text, the last one counts. A start loads them in this order. */
+    private static <T> List<T> inKeyOrder(List<T> records, Function<T, ByteString> name) {
+        return records.stream()
+                .sorted(Comparator.comparing(name, ByteString.unsignedLexicographicalComparator()))
+                .toList();
+    }
+
+    /** etcd accepts a name that is not UTF-8. Its text has replacement characters, and so does not give its key. */
+    private void delete(Bucket bucket, Set<String> names) {
+        var keys = new ArrayList<byte[]>();
+        if (names.stream().anyMatch(name -> name.indexOf(REPLACEMENT_CHARACTER) >= 0)) {
+            backend.forEach(bucket, (key, record) -> {
+                if (names.contains(RecordCodec.text(key))) keys.add(key);
+            });
+        } else {
+            names.forEach(name -> keys.add(RecordCodec.utf8(name)));
+        }
+        keys.forEach(key -> backend.delete(bucket, key));
     }
 
     private AuthState write(AuthState before, User user) {
