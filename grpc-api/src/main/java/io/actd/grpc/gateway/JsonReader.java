@@ -230,7 +230,8 @@ final class JsonReader {
 
     private int int32(FieldDescriptor field) throws IOException {
         long number = number(field);
-        if (number != (int) number) throw invalidValue(field);
+        boolean unsigned = field.getType() == FieldDescriptor.Type.UINT32;
+        if (number != (unsigned ? Integer.toUnsignedLong((int) number) : (int) number)) throw invalidValue(field);
         return (int) number;
     }
 

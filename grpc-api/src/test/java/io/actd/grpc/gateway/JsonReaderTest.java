@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
+import io.actd.protocol.api.HashResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.requests.RpcException;
 import java.lang.management.ManagementFactory;
@@ -35,6 +36,18 @@ class JsonReaderTest {
     @ValueSource(strings = {"a", "aw=", "=", "aw==aw==", "\\\"AAA"})
     void longMalformedValue_isRejected(String end) {
         assertThrows(RpcException.class, () -> read(LONG + end));
+    }
+
+    private static int readUnsigned(String number) {
+        var json = ("{\"hash\":" + number + "}").getBytes(StandardCharsets.UTF_8);
+        return JsonReader.read(json, HashResponse.parser()).getHash();
+    }
+
+    @Test
+    void unsigned32Bits_haveTheirOwnRange() {
+        assertEquals("4294967295", Integer.toUnsignedString(readUnsigned("4294967295")));
+        assertThrows(RpcException.class, () -> readUnsigned("4294967296"));
+        assertThrows(RpcException.class, () -> readUnsigned("-1"));
     }
 
     @Test
