@@ -81,10 +81,15 @@ public final class StoreLoader {
      * Loads a whole store, and reports the progress. Call it once. Blocking I/O.
      *
      * @param leased receives each live key that has a lease, with the ID of that lease
+     * @throws IllegalArgumentException if the compacted revision is one that no store can have
      */
     public LoadedStore load(ObjLongConsumer<ByteString> leased) {
         compactedRevision = RevisionRecords.decodeRevision(backend.get(Bucket.META, RevisionRecords.SCHEDULED));
         finishedRevision = RevisionRecords.decodeRevision(backend.get(Bucket.META, RevisionRecords.FINISHED));
+        // In the index, that revision stands for "never", so a compaction at it would not end.
+        if (Math.max(compactedRevision, finishedRevision) == Long.MAX_VALUE) {
+            throw new IllegalArgumentException("the compacted revision is " + Long.MAX_VALUE);
+        }
         var placeholder = backend.get(Bucket.META, RevisionRecords.PLACEHOLDER);
         if (placeholder != null && backend.get(Bucket.KEY, placeholder) != null) {
             placeholderRevision = RevisionKeys.main(placeholder);

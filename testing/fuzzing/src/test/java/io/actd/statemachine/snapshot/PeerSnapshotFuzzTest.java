@@ -17,6 +17,8 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.mvcc.revision.RevisionKeys;
+import io.actd.persistence.mvcc.revision.RevisionRecords;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.raft.Membership;
 import io.actd.raft.SnapshotMetadata;
@@ -115,6 +117,18 @@ class PeerSnapshotFuzzTest extends FuzzTarget {
                 .array();
 
         assertNull(receive(stream, stream));
+    }
+
+    @Test
+    void compactedAtTheHighestRevision_failsTheLoad() {
+        var store = receive(original, original);
+        var batch = new WriteBatch();
+        batch.put(Bucket.META, RevisionRecords.FINISHED, RevisionKeys.start(Long.MAX_VALUE));
+        store.write(batch, true);
+
+        var failure = assertThrows(IllegalStateException.class, () -> SampleState.open(store));
+
+        assertTrue(failure.getMessage().contains("the compacted revision is"), failure::getMessage);
     }
 
     @Test
