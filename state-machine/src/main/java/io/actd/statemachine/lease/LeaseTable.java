@@ -220,19 +220,21 @@ public final class LeaseTable {
     }
 
     /**
-     * Attaches a key to a lease, and detaches it from its previous one (spec L-9). 0 and unknown leases count as none.
+     * Attaches a key to a lease, and detaches it from its previous one (spec L-9). 0 counts as none.
+     *
+     * <p>A key from etcd can name a lease that does not exist. It is attached even so. If that ID is granted later, a
+     * member that restarts then attaches the key, and a revocation must delete the same keys on all members.
      */
     public void attach(ByteString key, long leaseId) {
-        long next = leaseId != 0 && exists(leaseId) ? leaseId : 0;
-        if (next == 0 && leaseByKey.size() == 0) return; // the usual case: no lease in use
-        long previous = leaseByKey.put(key.toByteArray(), next);
-        if (previous == next) return;
+        if (leaseId == 0 && leaseByKey.size() == 0) return; // the usual case: no lease in use
+        long previous = leaseByKey.put(key.toByteArray(), leaseId);
+        if (previous == leaseId) return;
         if (previous != 0) {
             keysByLease.put(attachment(previous, key), 0);
             var left = find(previous);
             if (left != null && left.isImplicit()) shrunk.add(previous);
         }
-        if (next != 0) keysByLease.put(attachment(next, key), 1);
+        if (leaseId != 0) keysByLease.put(attachment(leaseId, key), 1);
     }
 
     /**

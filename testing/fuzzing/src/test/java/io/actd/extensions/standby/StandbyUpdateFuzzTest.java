@@ -6,6 +6,7 @@ import static io.actd.extensions.standby.Updates.parse;
 import static io.actd.extensions.standby.Updates.put;
 import static io.actd.extensions.standby.Updates.records;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.fuzzing.FuzzTarget;
@@ -18,6 +19,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /**
  * Whatever a source sends, applying it stops no member, and a member that restarts after each entry agrees with one
@@ -89,6 +91,14 @@ class StandbyUpdateFuzzTest extends FuzzTarget {
             assertEquals(contents(running.view()), contents(restarted.view()));
         }
         return accepted;
+    }
+
+    @Test
+    void keyNamesALeaseThatIsGrantedLater_restartChangesNothing() throws IOException {
+        var seeded = List.of(parse("state { phase: SEEDING }"), records(1, put(2, 0, "a", 7)));
+
+        assertTrue(accepts(
+                encode(seeded, "epoch: 1 leases { alive { key: 7 value: 10 } }", "epoch: 1 leases { ended: 7 }")));
     }
 
     private static List<Object> contents(StateView state) {
