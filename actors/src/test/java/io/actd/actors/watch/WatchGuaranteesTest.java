@@ -32,6 +32,8 @@ class WatchGuaranteesTest {
             WatchFixture.waiting(20_000));
 
     private static final int STEPS = 1500;
+    private static final int MAX_STEPS = 200 * STEPS;
+    private static final int MIN_EVENTS = 100;
 
     static List<Long> seeds() {
         var seed = Long.getLong("actd.seed");
@@ -45,6 +47,8 @@ class WatchGuaranteesTest {
                 var fixture = new WatchFixture(TIGHT, disk)) {
             var run = new Run(fixture, new SplittableRandom(seed));
             for (int step = 0; step < STEPS; step++) run.step();
+            // If the actors get little CPU time, most watches end before their first event.
+            for (int step = STEPS; step < MAX_STEPS && !run.hasSeenEnough(); step++) run.step();
             run.finish();
         }
     }
@@ -144,6 +148,10 @@ class WatchGuaranteesTest {
             return create;
         }
 
+        boolean hasSeenEnough() {
+            return writes.checkedEvents() > MIN_EVENTS;
+        }
+
         /** Lets all clients read again. Then all of them must get all their events. */
         void finish() {
             fixture.publish();
@@ -166,7 +174,7 @@ class WatchGuaranteesTest {
             });
             clients.forEach(client -> client.client.close());
             fixture.awaitCounts(0, 0, 0);
-            assertTrue(writes.checkedEvents() > 100, () -> "only " + writes.checkedEvents() + " events were seen");
+            assertTrue(hasSeenEnough(), () -> "only " + writes.checkedEvents() + " events were seen");
         }
     }
 }
