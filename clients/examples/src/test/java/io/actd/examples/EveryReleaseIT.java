@@ -120,6 +120,7 @@ class EveryReleaseIT {
 
     private static ActorSystem start(String endpoint) {
         var settings = ConfigFactory.parseString("""
+                pekko.projection.management { ask-timeout = 20s, operation-timeout = 1m }
                 actd { endpoints = ["%s"], user = root, password = %s }
                 pekko.loglevel = WARNING
                 pekko.persistence { journal.plugin = actd.journal, snapshot-store.plugin = actd.snapshot }
