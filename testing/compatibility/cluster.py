@@ -115,7 +115,8 @@ def free_ports(count):
 def create_certificates(directory):
     """Writes ca.crt and {member,client,tenant}.{crt,key}, world-readable because some programs run as another user."""
     new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"]
-    run(*new, "-subj", "/CN=works-with", "-keyout", "ca.key", "-out", "ca.crt", cwd=directory)
+    # Python's default TLS context refuses a CA without a key usage.
+    run(*new, "-subj", "/CN=works-with", "-addext", "keyUsage=critical,keyCertSign", "-keyout", "ca.key", "-out", "ca.crt", cwd=directory)
     # With authentication on, a CommonName names a user, and etcd's JSON gateway rejects client certificates that have one.
     for name, attribute in {"member": "O", "client": "O", "tenant": "CN"}.items():
         run(*new, "-subj", f"/{attribute}={name}", "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost",
