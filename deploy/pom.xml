@@ -92,6 +92,18 @@
       <classifier>windows-x86_64</classifier>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>provided</scope>
+    </dependency>
     <!-- The last of the published modules, for which a parallel build must wait. -->
     <dependency>
       <groupId>io.actd</groupId>

@@ -132,10 +132,10 @@ class ReleaseIT {
 
     @ParameterizedTest
     @CsvSource({
-        "linux-amd64, 9, (x86_64|linux64|linux64-musl|leveldbjni|(native|linux/amd64)/liblz4-java)\\.so",
-        "linux-arm64, 8, (aarch_?64(-musl)?|(native|linux/aarch64)/liblz4-java)\\.so",
-        "darwin-amd64, 5, (x86_64\\.jnilib|(native|darwin/x86_64)/liblz4-java\\.dylib)",
-        "darwin-arm64, 5, ((aarch_64|arm64)\\.jnilib|(native|darwin/aarch64)/liblz4-java\\.dylib)"
+        "linux-amd64, 8, (x86_64|linux64|linux64-musl|leveldbjni|(native|linux/amd64)/liblz4-java)\\.so",
+        "linux-arm64, 7, (aarch_?64(-musl)?|(native|linux/aarch64)/liblz4-java)\\.so",
+        "darwin-amd64, 4, (x86_64\\.jnilib|(native|darwin/x86_64)/liblz4-java\\.dylib)",
+        "darwin-arm64, 4, ((aarch_64|arm64)\\.jnilib|(native|darwin/aarch64)/liblz4-java\\.dylib)"
     })
     void archive_hasEachJarOnceAndOnlyItsOwnNativeLibraries(String platform, int count, String ending)
             throws Exception {
