@@ -8,8 +8,8 @@ import { Etcd3 } from 'etcd3';
 
 const { ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER, ETCDCTL_PASSWORD } = process.env;
 const connect = () => new Etcd3({
-    hosts: ETCDCTL_ENDPOINTS.split(','),
-    // See "Notes" in docs/reference/compatibility.md.
+    // "Notes" in docs/reference/compatibility.md explains these two options.
+    hosts: ETCDCTL_ENDPOINTS.replaceAll('https://127.0.0.1', 'https://localhost').split(','),
     ...(ETCDCTL_USER && { faultHandling: { host: () => noop } }),
     ...(ETCDCTL_CACERT && {
         credentials: { rootCertificate: readFileSync(ETCDCTL_CACERT), certChain: readFileSync(ETCDCTL_CERT), privateKey: readFileSync(ETCDCTL_KEY) },
