@@ -81,9 +81,9 @@ final class AlternatingRuns {
 
     /** The tables and the failures as Markdown. A dash stands for a figure that was not measured. */
     String report(String conditions) {
-        var text = new StringBuilder("\nMeasured on %s.\nEach cell is %s, from %s.\n\n"
+        var text = new StringBuilder("\nMeasured with %s.\nEach cell is %s, from %s.\n\n"
                 .formatted(
-                        Comparison.dated("with " + conditions),
+                        conditions,
                         servers.stream().map(Server::name).collect(joining(" / ")),
                         rounds == 1 ? "one run" : "the median of " + rounds + " runs"));
         rowsByTable.keySet().forEach(title -> text.append(table(title).markdown() + "\n"));

@@ -6,8 +6,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -73,8 +71,8 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--runs",
             description = "repeat everything on new members, and report the medians (default:"
-                    + " ${DEFAULT-VALUE}); for --breadth, --kubernetes, --start, --standby, --sizes, --large and"
-                    + " --overload")
+                    + " ${DEFAULT-VALUE}); for --breadth, --kubernetes, --start, --standby, --sizes, --large,"
+                    + " --overload and --round-trips")
     private int runs = 1;
 
     @Option(
@@ -135,6 +133,9 @@ public final class Bench implements Callable<Integer> {
             split = ",",
             description = "with --overload: the offered multiples of the peak rate (default: 0.5,1,2,4,8)")
     private List<Double> multiples = List.of(0.5, 1.0, 2.0, 4.0, 8.0);
+
+    @Option(names = "--round-trips", description = "count the round trips between three members for which a call waits")
+    private boolean roundTrips;
 
     @Option(
             names = "--failures",
@@ -252,6 +253,11 @@ public final class Bench implements Callable<Integer> {
             var section = runs(other()) ? Optional.of("overload") : Optional.<String>empty();
             return alternate(section, benchmark, benchmark.describe(), selected, workDir) ? 0 : 1;
         }
+        if (roundTrips) {
+            var benchmark = new RoundTripBenchmark();
+            var section = runs(other()) ? Optional.of("round-trips") : Optional.<String>empty();
+            return alternate(section, benchmark, benchmark.describe(), selected, workDir) ? 0 : 1;
+        }
         if (failures) return measureFailures(selected, workDir) ? 0 : 1;
         if (!sizes.isEmpty()) {
             measureSizes(workDir);
@@ -294,6 +300,7 @@ public final class Bench implements Callable<Integer> {
                 || start
                 || fairness
                 || overload
+                || roundTrips
                 || failures
                 || standby.isPresent()
                 || large.isPresent()
@@ -481,9 +488,7 @@ public final class Bench implements Callable<Integer> {
                 runs(other()) ? benchmark.run(startEtcd) : FairnessBenchmark.Results.NONE);
         var section = String.format(
                 Locale.ROOT,
-                "\nMeasured on %s with %d cores. Each row is one run of %d s, after %d s of warm-up.\n\n%s\n",
-                LocalDate.now(ZoneOffset.UTC),
-                Runtime.getRuntime().availableProcessors(),
+                "\nEach row is one run of %d s, after %d s of warm-up.\n\n%s\n",
                 benchmark.seconds(),
                 benchmark.warmUpSeconds(),
                 report.tables());

@@ -4,8 +4,6 @@ import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +23,7 @@ import java.util.regex.Pattern;
 record BreadthBenchmark(
         int members, int passes, Duration length, double scale, boolean tls, Pattern only, Path workDir) {
     private static final List<String> HEADER =
-            List.of("call", "warm CPU µs/op", "first pass CPU µs/op", "warm operations/s", "failed", "measured");
+            List.of("call", "warm CPU µs/op", "first pass CPU µs/op", "warm operations/s", "failed");
 
     /** Runs one kind of call for this long. */
     interface Row {
@@ -132,7 +130,6 @@ record BreadthBenchmark(
                         Comparison.cell(ours.getLast().cpuMicros, theirs.getLast().cpuMicros),
                         Comparison.cell(ours.getFirst().cpuMicros, theirs.getFirst().cpuMicros),
                         Comparison.cell(ours.getLast().perSecond, theirs.getLast().perSecond),
-                        (long) failed(ours) + " / " + (long) failed(theirs),
-                        LocalDate.now(ZoneOffset.UTC).toString()));
+                        (long) failed(ours) + " / " + (long) failed(theirs)));
     }
 }

@@ -1,7 +1,5 @@
 package io.actd.bench;
 
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
@@ -27,11 +25,7 @@ record Comparison(String workload, Sample ours, Sample theirs, String conditions
                         cell(Sample::peakResidentMib),
                         ours.failed() + " / " + theirs.failed(),
                         number(100 * ours.compilerShare()),
-                        dated(conditions)));
-    }
-
-    static String dated(String conditions) {
-        return LocalDate.now(ZoneOffset.UTC) + ", " + conditions;
+                        conditions));
     }
 
     private String cell(ToDoubleFunction<Sample> figure) {

@@ -130,7 +130,7 @@ final class FailureReport {
                 int rounds =
                         Math.max(ours.get(failure).size(), theirs.get(failure).size());
                 header.add("measured");
-                row.add(Comparison.dated(rounds == 1 ? "1 round" : rounds + " rounds"));
+                row.add(rounds == 1 ? "1 round" : rounds + " rounds");
             }
             rows.put(measure.section(), Table.of(header, row));
         }

@@ -69,6 +69,9 @@ final class ServerUnderTest implements AutoCloseable {
     /** By client port. */
     private final Map<Integer, String> peerUrls = new HashMap<>();
 
+    /** By client port, for the members whose peers connect to another URL than the one on which they listen. */
+    private final Map<Integer, String> advertisedPeerUrls = new HashMap<>();
+
     private final Path workDir;
     private final Path dataDir;
     private final List<ExternalMember> processes = new ArrayList<>();
@@ -118,9 +121,20 @@ final class ServerUnderTest implements AutoCloseable {
 
     private Map<String, String> memberFlags(int port) {
         var cluster = clientPorts.stream()
-                .map(member -> name + member + "=" + peerUrl(member))
+                .map(member -> name + member + "=" + advertisedPeerUrl(member))
                 .collect(Collectors.joining(","));
-        return MemberFlags.of(name + port, dataDir(port), url(port), peerUrl(port), cluster);
+        var flags = MemberFlags.of(name + port, dataDir(port), url(port), peerUrl(port), cluster);
+        flags.put("initial-advertise-peer-urls", advertisedPeerUrl(port));
+        return flags;
+    }
+
+    /** Lets the peers of the member with this client port connect to this URL. Call it before {@link #start}. */
+    void advertisePeerUrl(int port, String url) {
+        advertisedPeerUrls.put(port, url);
+    }
+
+    private String advertisedPeerUrl(int port) {
+        return advertisedPeerUrls.getOrDefault(port, peerUrl(port));
     }
 
     String peerUrl(int port) {

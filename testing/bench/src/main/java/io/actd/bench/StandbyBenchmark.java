@@ -59,7 +59,7 @@ record StandbyBenchmark(String actd, String etcd, int members, Path workDir) {
                         number(lagSeconds),
                         number(mirrored),
                         number(applied / mirrored),
-                        Comparison.dated(seconds + " s")));
+                        seconds + " s"));
     }
 
     private double mirrorRate(int seconds) throws Exception {
@@ -110,7 +110,7 @@ record StandbyBenchmark(String actd, String etcd, int members, Path workDir) {
                             number(1000 * takeover),
                             number(1000 * offline),
                             String.format(Locale.ROOT, "%.3f", takeover / offline),
-                            Comparison.dated("standby of " + members)));
+                            "standby of " + members));
         }
     }
 

@@ -40,8 +40,7 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
                         cached ? "with an AOT cache" : "without an AOT cache",
                         Comparison.cell(our.millis.getAverage(), their.millis.getAverage()),
                         Comparison.cell(our.residentMib.getAverage(), their.residentMib.getAverage()),
-                        Comparison.dated(
-                                rounds + (rounds == 1 ? " start" : " starts") + ", idle for " + seconds + " s")));
+                        rounds + (rounds == 1 ? " start" : " starts") + ", idle for " + seconds + " s"));
     }
 
     /**
@@ -64,7 +63,7 @@ record StartBenchmark(ServerUnderTest.Starter actd, ServerUnderTest.Starter etcd
                                     our.totals().cpuSeconds() * millisPerSecond,
                                     their.totals().cpuSeconds() * millisPerSecond),
                             Comparison.cell((double) our.residentMib(), (double) their.residentMib()),
-                            Comparison.dated(seconds + " s after " + seconds + " s")));
+                            seconds + " s after " + seconds + " s"));
         }
     }
 
