@@ -32,7 +32,7 @@ record StoreSize(int keys, int valueBytes) implements Comparable<StoreSize> {
         return String.format(Locale.ROOT, "%,d", keys).replace(',', ' ') + " × " + valueTitle();
     }
 
-    String valueTitle() {
+    private String valueTitle() {
         return valueBytes % 1024 == 0 ? valueBytes / 1024 + " KiB" : valueBytes + " B";
     }
 

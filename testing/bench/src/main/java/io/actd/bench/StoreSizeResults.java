@@ -1,8 +1,5 @@
 package io.actd.bench;
 
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
-
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import java.io.IOException;
@@ -16,13 +13,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The figures of {@link StoreSizeBenchmark}. They accumulate in a CSV file, so that each size and server can be
- * measured by itself. The tables and the chart are generated from that file after each figure.
+ * measured by itself. The tables are generated from that file after each figure.
  */
 final class StoreSizeResults {
     /** A row of the tables. */
@@ -53,16 +49,6 @@ final class StoreSizeResults {
         }
     }
 
-    private static final List<Figure> CHARTED = List.of(
-            Figure.RESIDENT,
-            Figure.ANONYMOUS,
-            Figure.DISK,
-            Figure.START,
-            Figure.LARGE_COMPACTION,
-            Figure.SMALL_COMPACTION,
-            Figure.RANGE_STREAM,
-            Figure.HASH,
-            Figure.LEARNER);
     private static final String SLOWEST_PUT = "_SLOWEST_PUT";
 
     private record Key(String server, StoreSize size, String figure) {}
@@ -109,11 +95,7 @@ final class StoreSizeResults {
         values.forEach((k, v) -> lines.add(String.join(",", k.server, k.size.toString(), k.figure, number(v))));
         Collections.sort(lines);
         Files.write(csv, lines);
-        var charts = Files.createDirectories(root.resolve("docs/benchmarks"));
-        Files.writeString(charts.resolve("store-sizes.svg"), chart());
-        var image = "![Memory, disk space and time against the size of the store](../benchmarks/store-sizes.svg)";
-        new ResultsFile(root, "docs/operations/sizing.md", true)
-                .replace("store-sizes", "\n" + image + "\n\n" + tables("etcd") + "\n");
+        new ResultsFile(root, "docs/operations/sizing.md", true).replace("store-sizes", "\n" + tables("etcd") + "\n");
     }
 
     /** Compares actd with etcd or with the baseline, in one column for each size. */
@@ -150,31 +132,6 @@ final class StoreSizeResults {
         if (ours == null) return theirs == null ? "" : "– / " + number(theirs);
         if (theirs == null) return number(ours) + " / –";
         return number(ours) + " / " + number(theirs) + (theirs == 0 ? "" : " = **" + round(ours / theirs, 2) + "**");
-    }
-
-    /**
-     * Stores with different lengths of values do not lie on one line, so this draws those with the most common length.
-     */
-    private String chart() {
-        var sizes = sizes("actd", "etcd");
-        var counts = sizes.stream().collect(groupingBy(StoreSize::valueBytes, TreeMap::new, counting()));
-        int valueBytes =
-                Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
-        var drawn =
-                sizes.stream().filter(size -> size.valueBytes() == valueBytes).toList();
-        var panels = CHARTED.stream()
-                .map(figure -> new Chart.Panel(figure.title, line("actd", drawn, figure), line("etcd", drawn, figure)))
-                .filter(panel -> !panel.actd().isEmpty() || !panel.etcd().isEmpty());
-        return Chart.lines("GB of values of " + drawn.getFirst().valueTitle(), panels.toList());
-    }
-
-    private List<Chart.Point> line(String server, List<StoreSize> sizes, Figure figure) {
-        var points = new ArrayList<Chart.Point>();
-        for (var size : sizes) {
-            var value = values.get(new Key(server, size, figure.name()));
-            if (value != null) points.add(new Chart.Point(size.dataBytes() / 1e9, value));
-        }
-        return points;
     }
 
     private List<StoreSize> sizes(String... servers) {

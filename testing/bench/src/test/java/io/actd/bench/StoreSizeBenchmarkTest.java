@@ -1,7 +1,6 @@
 package io.actd.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.bench.StoreSizeResults.Figure;
 import io.actd.testkit.Etcd;
@@ -20,7 +19,7 @@ class StoreSizeBenchmarkTest {
     Path root;
 
     @Test
-    void separateRuns_accumulateInTableAndChart() throws IOException {
+    void separateRuns_accumulateInTable() throws IOException {
         Files.createDirectories(root.resolve("testing/bench"));
         var page = Files.createDirectories(root.resolve("docs/operations")).resolve("sizing.md");
         Files.writeString(page, "<!-- store-sizes -->\n<!-- /store-sizes -->\n");
@@ -37,8 +36,6 @@ class StoreSizeBenchmarkTest {
                         List.of("keys × value", "500 000 × 2 KiB", "1 000 000 × 2 KiB", "10 000 000 × 512 B"),
                         List.of(Figure.START.title, "2 / –", "3 / 12 = **0.25**", "7 / –")),
                 table);
-        var chart = Files.readString(root.resolve("docs/benchmarks/store-sizes.svg"));
-        assertTrue(chart.contains("<polyline points='75,117 150,111'"), chart);
     }
 
     /** etcd starts much faster than a JVM, and gets the same requests. */
