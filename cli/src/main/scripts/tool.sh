@@ -42,6 +42,8 @@ run() {
     # The tools need neither Netty's JFR events and native transport, nor picocli's support for java.sql, java.time and Groovy.
     unused="-Dio.netty.jfr.enabled=false -Dio.netty.transport.noNative=true"
     unused="$unused -Dpicocli.converters.excludes=java.sql.+,java.time.+ -Dpicocli.disable.closures=true"
+    # Netty would look for a MAC address to name its channels, and print a warning on a host that has only loopback.
+    unused="$unused -Dio.netty.machineId=00:00:00:00:00:00"
 
     # shellcheck disable=SC2086
     exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED $heap $jit $unused \
