@@ -26,6 +26,7 @@ import io.actd.protocol.extension.MemberStatus;
 import io.actd.statemachine.CommandPayload;
 import io.actd.statemachine.StateView;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -45,6 +46,8 @@ final class FaultInjectingMember implements MemberApi {
     volatile @Nullable Collection<Runnable> heldKeepAlives;
     /** If set, receives the actions that pass proposals on. */
     volatile @Nullable Collection<Runnable> heldProposals;
+    /** If set, receives the messages for the watch hub. */
+    volatile @Nullable ActorRef<WatchHub.Command> watchHub;
 
     private volatile long memberId;
     private final AtomicReference<@Nullable CommandPayload> missing = new AtomicReference<>();
@@ -179,7 +182,7 @@ final class FaultInjectingMember implements MemberApi {
 
     @Override
     public ActorRef<WatchHub.Command> watchHub() {
-        return member.watchHub();
+        return Objects.requireNonNullElse(watchHub, member.watchHub());
     }
 
     @Override

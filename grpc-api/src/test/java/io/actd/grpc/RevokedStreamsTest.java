@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.watch.WatchHub;
 import io.actd.grpc.auth.JwtTokenProvider;
 import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthEnableRequest;
@@ -43,6 +44,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +86,7 @@ class RevokedStreamsTest {
         var options = new TestServer.Options();
         options.api.auth =
                 new AuthConfig(new JwtTokenProvider("HS256", secret, secret, TOKEN_TTL, () -> now), false, 4);
+        options.view = FaultInjectingMember::new;
         server = TestServer.start(dir, options);
         root = server.channel();
         addUser("root");
@@ -178,6 +181,23 @@ class RevokedStreamsTest {
         cause(loss);
 
         assertEquals("UNKNOWN " + DENIED, leaders.status());
+        assertEquals("UNKNOWN " + DENIED, waiter.status());
+    }
+
+    @Test
+    void permissionLostBeforeItsWatchExists_waitingLockFails() throws Exception {
+        lock(root);
+        var member = (FaultInjectingMember) server.member();
+        var hub = TestProbe.create(WatchHub.Command.class, server.system());
+        var waiter = new ReceivedResponses<LockRequest, LockResponse>();
+        member.watchHub = hub.ref();
+        LockGrpc.newStub(user).lock(lockRequest(), waiter);
+        var open = hub.receiveMessage(Duration.ofMinutes(1));
+        member.watchHub = null;
+
+        cause(Loss.ROLE_REVOKED);
+        member.watchHub().tell(open);
+
         assertEquals("UNKNOWN " + DENIED, waiter.status());
     }
 

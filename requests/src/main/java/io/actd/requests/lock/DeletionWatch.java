@@ -8,6 +8,7 @@ import io.actd.actors.watch.WatchResponseSink;
 import io.actd.actors.watch.WatchStream;
 import io.actd.persistence.mvcc.index.KeyRange;
 import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** A watch that waits until one of a few keys is deleted. */
 final class DeletionWatch implements WatchResponseSink {
@@ -30,7 +32,8 @@ final class DeletionWatch implements WatchResponseSink {
      * Watches from the current revision, and checks once that the keys still exist. A watch from an earlier revision
      * would read all changes since then, which takes minutes if thousands of callers start waiting while others write.
      *
-     * @param permitted whether the caller may go on waiting; asked when users or roles have changed
+     * @param permitted whether the caller may go on waiting; asked when a watch is created, and when users or roles
+     *     have changed
      */
     DeletionWatch(MemberApi member, List<ByteString> keys, BooleanSupplier allExist, BooleanSupplier permitted) {
         this.member = member;
@@ -67,6 +70,11 @@ final class DeletionWatch implements WatchResponseSink {
                 deletion.complete(Done.getInstance());
             }
         }
+    }
+
+    @Override
+    public @Nullable EtcdError authorize(RangeRequest range) {
+        return permitted.getAsBoolean() ? null : EtcdError.PERMISSION_DENIED;
     }
 
     @Override
